@@ -80,9 +80,11 @@ export function optionsOf<Options extends { readonly signal?: AbortSignal | unde
     example,
     options,
   )
+
   refuseMistakes(options)
   if ('timeout' in options && options.timeout !== undefined)
     throw new TypeError("there is no option 'timeout': write signal: AbortSignal.timeout(5000)")
+
   const { signal } = options
   expectArgument(
     signal === undefined || typeof signal?.addEventListener === 'function',

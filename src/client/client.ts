@@ -78,6 +78,7 @@ export class ZooKeeper implements AsyncDisposable {
     const { servers, chroot } = parseConnectString(options.servers)
     this.host = host
     this.chroot = chroot
+
     const { auth = [], log, defaultAcl = OPEN_ACL_UNSAFE } = options
     this.defaultAcl = aclOf(defaultAcl, 'defaultAcl')
     expectList('auth', auth)
@@ -87,10 +88,12 @@ export class ZooKeeper implements AsyncDisposable {
       'a function such as console.log',
       log,
     )
+
     const credentials = auth.map(({ scheme, auth }) => ({
       scheme: text('scheme', scheme),
       auth: bytesOf(auth, 'auth'),
     }))
+
     this.driver = new Driver(
       host,
       chroot,
@@ -98,6 +101,7 @@ export class ZooKeeper implements AsyncDisposable {
       () => this.publishState(),
       log,
     )
+
     // If the credentials are refused, `connected` and every other call report it.
     for (const one of credentials)
       this.driver.command((token) => ({ kind: 'addAuth', token, ...one })).catch(() => undefined)
@@ -308,6 +312,7 @@ export class ZooKeeper implements AsyncDisposable {
     const { signal } = optionsOf(options, AN_OBJECT)
     expectList('ops', ops)
     const record = ops.map((op) => multiOp(this.chroot, op, this.defaultAcl))
+
     const checks = ops.map((op) =>
       op.op === 'check' && op.czxid !== undefined
         ? this.isReplaced(op.path, op.czxid, signal)
@@ -315,6 +320,7 @@ export class ZooKeeper implements AsyncDisposable {
     )
     // Without such a check there is no `await`, so the transaction is sent in call order.
     const failed = checks.some(Boolean) ? (await Promise.all(checks)).indexOf(true) : -1
+
     const results =
       failed === -1
         ? await this.driver.call('multi', record, null, signal)
@@ -351,6 +357,7 @@ export class ZooKeeper implements AsyncDisposable {
         record: { path: this.serverPath(path), watch: false },
       }
     })
+
     const results = await this.driver.call('multiRead', record, null, signal)
     return {
       results: results.map((result, i): r.ReadResult => {
@@ -389,6 +396,7 @@ export class ZooKeeper implements AsyncDisposable {
       path: this.serverPath(path),
       mode: oneOf('mode', mode, ['PERSISTENT', 'PERSISTENT_RECURSIVE']) === 'PERSISTENT' ? 0 : 1,
     }
+
     const watch = new PersistentWatch(
       path,
       integer('bound', bound, 1, Number.MAX_SAFE_INTEGER),
@@ -396,6 +404,7 @@ export class ZooKeeper implements AsyncDisposable {
     )
     expectArgument(onGap === undefined || typeof onGap === 'function', 'onGap', 'a function', onGap)
     watch.onGap = onGap
+
     await this.driver.call('addWatch', record, path, signal, watch)
     return watch
   }
@@ -478,6 +487,7 @@ export class ZooKeeper implements AsyncDisposable {
     for (const [name, value] of Object.entries({ joining, leaving, members }))
       if (value !== null) text(name, value)
     expectArgument(typeof fromConfig === 'bigint', 'fromConfig', 'a bigint', fromConfig)
+
     const record = {
       joiningServers: joining,
       leavingServers: leaving,
@@ -612,6 +622,7 @@ export class ZooKeeper implements AsyncDisposable {
     const { signal } = optionsOf(options, AN_OBJECT)
     duration('delay', delay)
     if (signal?.aborted) return Promise.reject(signal.reason)
+
     const { promise, resolve, reject } = withResolvers<void>()
     const cancel = this.host.setTimer(delay, () => {
       forget()
@@ -722,6 +733,7 @@ function settingsOf(
   expectArgument(typeof sessionId === 'bigint', 'session.sessionId', 'a bigint', sessionId)
   if (sasl !== undefined)
     for (const name of ['username', 'password'] as const) text(`sasl.${name}`, sasl[name])
+
   return {
     servers,
     sessionTimeout: duration('timeout', timeout, 1),

@@ -102,6 +102,7 @@ export class Driver {
       this.cancelTimer('confirmation')
       this.drive({ kind: 'heartbeats', areWanted })
     }
+
     this.heartbeatUsers.add(user)
     update()
     return () => {
@@ -181,6 +182,7 @@ export class Driver {
     this.emitNote(note('client-failed', reason, 'ClientCnxn'))
     // Do not read the clock: it may have thrown, and ending the session does not use the time.
     this.step({ kind: 'broken', reason }, { elapsed: 0, wall: 0 })
+
     const outcome: Outcome = {
       ok: false,
       zxid: -1n,
@@ -215,6 +217,7 @@ export class Driver {
       this.listeners.set(token, listener)
       this.watchOf.set(listener, { watch: token, path: request.record.path })
     }
+
     let watches = false
     try {
       const outcome = await this.outcome(token, signal, () =>
@@ -246,6 +249,7 @@ export class Driver {
     start: () => void,
   ): Promise<Outcome> {
     if (signal?.aborted) return Promise.reject(signal.reason)
+
     const { promise, resolve, reject } = withResolvers<Outcome>()
     const abandon = () => {
       this.waiters.delete(token)
@@ -257,6 +261,7 @@ export class Driver {
       forget()
       resolve(outcome)
     })
+
     start()
     return promise
   }

@@ -58,6 +58,7 @@ function onConnectResponse(cnxn: Cnxn, out: Out, frame: Uint8Array, now: Now): v
     endSession(cnxn, out, 'Expired', 'the server says that the session is over')
     return
   }
+
   const resumed =
     response.sessionId === cnxn.sessionId &&
     equalBytes(response.passwd ?? new Uint8Array(0), cnxn.passwd)
@@ -67,6 +68,7 @@ function onConnectResponse(cnxn: Cnxn, out: Out, frame: Uint8Array, now: Now): v
   cnxn.passwd = response.passwd ?? new Uint8Array(16)
   recordHandshake(cnxn, cnxn.confirmedAt, response.timeOut)
   cnxn.timeout = response.timeOut
+
   const kind = resumed ? 'resumed' : 'new'
   const text = `session ${formatId(cnxn.sessionId)} is ${kind}, timeout ${cnxn.timeout} ms`
   out.push(
@@ -76,6 +78,7 @@ function onConnectResponse(cnxn: Cnxn, out: Out, frame: Uint8Array, now: Now): v
       'ClientCnxn.SendThread.onConnected',
     ),
   )
+
   if (cnxn.options.sasl === undefined) primeConnection(cnxn, out, now)
   else beginLogin(cnxn, out, now)
 }
@@ -89,15 +92,18 @@ function primeConnection(cnxn: Cnxn, out: Out, now: Now): void {
   const { readOnly } = cnxn
   cnxn.connection = readOnly ? 'CONNECTEDREADONLY' : 'CONNECTED'
   cnxn.session = 'CONNECTED'
+
   out.push({ kind: 'cancelTimer', timer: 'connect' })
   startLiveness(cnxn, out, now)
   if (readOnly) startProbing(cnxn, out)
+
   presentCredentials(cnxn, out)
   setWatchesAgain(cnxn, out, now)
   out.push({
     kind: 'sessionEvent',
     event: sessionEvent(readOnly ? 'ConnectedReadOnly' : 'SyncConnected'),
   })
+
   for (const waiting of cnxn.queue.splice(0)) transmit(cnxn, out, waiting, now)
   keepProof(cnxn, out, now)
 }

@@ -36,6 +36,7 @@ export function parseConnectString(list: string | readonly string[]): ConnectStr
   const [scheme] = /\w+:\/\//.exec(text) ?? []
   if (scheme !== undefined)
     throw new Error(`'${text}' is not a connect string: write host:port without ${scheme}`)
+
   const slash = text.indexOf('/')
   const chroot = slash < 0 ? '' : text.slice(slash)
   // A common mistake among Kafka's users: the rest of the list would become part of the path.
@@ -50,6 +51,7 @@ export function parseConnectString(list: string | readonly string[]): ConnectStr
     )
   }
   if (chroot.length > 1) validatePath(chroot)
+
   const names = (slash < 0 ? text : text.slice(0, slash)).split(',').map((name) => name.trim())
   const servers = names.filter((name) => name !== '').map(parseAddress)
   if (servers.length === 0) throw new Error(`no server in the connect string '${text}'`)

@@ -92,6 +92,7 @@ export function onTimeout(cnxn: Cnxn, out: Out, timer: ClientTimer, now: Now): v
 
 function onPing(cnxn: Cnxn, out: Out, now: Now): void {
   if (!isConnected(cnxn)) return
+
   const interval = pingInterval(cnxn.timeout)
   const idle = now.elapsed - cnxn.lastSent
   if (idle >= interval) {
@@ -99,6 +100,7 @@ function onPing(cnxn: Cnxn, out: Out, now: Now): void {
     cnxn.pingsSent.push(now)
     cnxn.lastSent = now.elapsed
   }
+
   out.push({
     kind: 'setTimer',
     timer: 'ping',
@@ -114,6 +116,7 @@ function onSilence(cnxn: Cnxn, out: Out, now: Now): void {
     out.push({ kind: 'setTimer', timer: 'silence', delay: limit - idle })
     return
   }
+
   out.push(
     note(
       'server-silent',
@@ -131,6 +134,7 @@ function onExpiry(cnxn: Cnxn, out: Out, now: Now): void {
     out.push({ kind: 'setTimer', timer: 'expiry', delay: limit - idle })
     return
   }
+
   out.push(
     note(
       'session-expired-locally',

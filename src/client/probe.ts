@@ -45,6 +45,7 @@ export function onProbeReply(cnxn: Cnxn, out: Out, probe: Probe, bytes: Uint8Arr
     dropProbe(cnxn, out)
     return
   }
+
   const { host, port } = cnxn.servers[probe.server]!
   out.push(
     note(

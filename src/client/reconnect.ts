@@ -18,6 +18,7 @@ export function tryNextServer(cnxn: Cnxn, out: Out): void {
   cnxn.links += 1
   cnxn.link = cnxn.links
   cnxn.server = server
+
   out.push(
     note(
       'connecting',
@@ -41,12 +42,14 @@ export function loseConnection(cnxn: Cnxn, out: Out, reason: string, gone: boole
     endSession(cnxn, out, 'Closed', reason)
     return
   }
+
   suspend(cnxn, out, reason, gone)
   cnxn.failures += 1
   if (cnxn.failures % triesOfRound(cnxn) !== 0) {
     tryNextServer(cnxn, out)
     return
   }
+
   failAll(
     out,
     cnxn.queue.splice(0),
@@ -54,6 +57,7 @@ export function loseConnection(cnxn: Cnxn, out: Out, reason: string, gone: boole
     false,
     `no server could be reached: ${reason}`,
   )
+
   const round = cnxn.failures / triesOfRound(cnxn)
   const pause =
     Math.min(LONGEST_PAUSE, FIRST_PAUSE * 2 ** Math.min(round - 1, 10)) *

@@ -43,10 +43,12 @@ function onNotification(cnxn: Cnxn, out: Out, header: ReplyHeader, reader: JuteR
   const type = eventTypeName(event.type)
   if (type === undefined) throw new JuteError(`watch event of unknown type ${event.type}`)
   if (header.zxid !== -1n) cnxn.keepsAllKinds = true
+
   const isWatched = fireWatches(cnxn, out, type, event.path, header.zxid)
   const parent = parentOf(event.path)
   if (lacksChildEvent(cnxn, type, parent, header.zxid))
     fireWatches(cnxn, out, 'NodeChildrenChanged', parent, header.zxid)
+
   if (!isWatched) {
     out.push(
       note(
@@ -109,12 +111,14 @@ function onRequestReply(
     rejectServer(cnxn, out, `reply ${header.xid} where ${waiting?.xid ?? 'none'} was expected`)
     return
   }
+
   const reply = header.err === 0 ? responseCodec(waiting.request.op).read(reader) : undefined
   recordReply(cnxn, header, now)
   if (waiting.request.op === 'closeSession') {
     endSession(cnxn, out, 'Closed', 'closed by the caller', header.zxid)
     return
   }
+
   if (waiting.request.op === 'addWatch')
     cnxn.refusesAddWatch = header.err === KeeperErrorCode.MARSHALLINGERROR
   if (waiting.request.op === 'checkWatches') cnxn.keepsAllKinds ||= header.err === 0
@@ -125,6 +129,7 @@ function onRequestReply(
     if (type === WatcherType.Any || type === WatcherType.PersistentRecursive)
       cnxn.staleRecursive.delete(path)
   }
+
   if (waiting.token === 0) {
     onUnawaited(cnxn, out, waiting, header.err, now)
   } else {
@@ -135,6 +140,7 @@ function onRequestReply(
       watch: registerWatch(cnxn, waiting, header.err),
     })
   }
+
   for (const kind of waiting.unwatched ?? [])
     dropAtServer(cnxn, out, watchedPathOf(waiting.request)!, kind, now)
   keepPersistent(cnxn, out, waiting.request, now)
@@ -186,6 +192,7 @@ function onOversizedReply(
   if (waiting === undefined || waiting.xid !== header.xid)
     throw new JuteError(`a frame of ${length} bytes that matches no request`)
   recordReply(cnxn, header, now)
+
   const limit = cnxn.options.maxFrameLength
   const detail = `the answer has ${length} bytes, the limit is ${limit} (maxFrameLength)`
   out.push(note('answer-too-long', detail, 'ClientCnxnSocket.readLength'))
@@ -242,6 +249,7 @@ function onUnawaited(cnxn: Cnxn, out: Out, waiting: Waiting, err: number, now: N
   if (request.op === 'multi' && request.record.length === 0) onHeartbeatReply(cnxn, out, err, now)
   if (setsWatches(waiting) && err !== 0)
     loseConnection(cnxn, out, `the server does not set the watches again: error ${err}`, false)
-  const [kind, path] = [watchKindOf(request, err), watchedPathOf(request)]
+  const kind = watchKindOf(request, err)
+  const path = watchedPathOf(request)
   if (kind !== undefined && path !== undefined) dropAtServer(cnxn, out, path, kind, now)
 }

@@ -86,15 +86,18 @@ export function onAddAuth(
     return refuse(out, token, 'AUTHFAILED', 'the server has refused the credentials of this client')
   if (isOver(cnxn) || cnxn.closing.length > 0)
     return refuse(out, token, 'SESSIONEXPIRED', 'the session is over')
+
   const frame = requestFrame(XID_AUTH, OpCode.auth, AuthPacket, { type: 0, scheme, auth })
   const tooLong = lengthError(cnxn, frame)
   if (tooLong !== undefined) return refuse(out, token, 'MARSHALLINGERROR', tooLong)
+
   // A copy: the caller may wipe the bytes, or use them for something else.
   cnxn.credentials.push({ scheme, auth: auth && new Uint8Array(auth) })
   if (!isConnected(cnxn)) {
     out.push({ kind: 'settle', token, outcome: { ok: true, zxid: -1n, reply: {} } })
     return
   }
+
   cnxn.authSent.push(token)
   cnxn.lastSent = now.elapsed
   out.push({ kind: 'send', connection: cnxn.link, bytes: frame })
@@ -133,9 +136,11 @@ export function dropAtServer(cnxn: Cnxn, out: Out, path: string, kind: WatchKind
   const { watches, staleRecursive } = cnxn
   if (!isConnected(cnxn) || watches.has(path, TYPE_OF[kind])) return
   if (kind === 'recursive') staleRecursive.add(path)
+
   const inFlight = cnxn.watchesInFlight.get(path)
   if (inFlight !== undefined) inFlight.unwatched = new Set(inFlight.unwatched).add(kind)
   if (inFlight !== undefined || cnxn.closing.length > 0) return
+
   const type = watches.has(path, WatcherType.Any) ? TYPE_OF[kind] : WatcherType.Any
   // Servers before 3.9 would remove a persistent watch together with a one-shot watch.
   const isPersistent =
@@ -143,6 +148,7 @@ export function dropAtServer(cnxn: Cnxn, out: Out, path: string, kind: WatchKind
     watches.has(path, WatcherType.PersistentRecursive) ||
     staleRecursive.has(path)
   if (isPersistent && (type === WatcherType.Data || type === WatcherType.Children)) return
+
   out.push(note('watch-dropped', `${path} has no watch any more`, 'ZooKeeper.removeWatches'))
   transmit(cnxn, out, encodeRequest(0, { op: 'removeWatches', record: { path, type } }), now)
 }

@@ -86,6 +86,7 @@ export async function createProtected(
   const parent = parentOf(path)
   const prefix = `_c_${mark}-`
   const marked = path.slice(0, slash) + prefix + path.slice(slash)
+
   const find = async ({ signal }: CallOptions): Promise<string | undefined> => {
     await client.sync(parent, { signal })
     const { children } = await client.getChildren(parent, { signal })
@@ -98,6 +99,7 @@ export async function createProtected(
       !options.mode?.startsWith('EPHEMERAL') || stat?.ephemeralOwner === client.state().sessionId
     return stat !== null && isOurs ? found : undefined
   }
+
   let unsure = false
   const attempt = async (): Promise<{ readonly path: string }> => {
     const found = unsure ? await find(options) : undefined
@@ -105,6 +107,7 @@ export async function createProtected(
     unsure = true
     return client.create(marked, options)
   }
+
   try {
     return await retryOnConnectionLoss(client, attempt, options)
   } catch (error) {

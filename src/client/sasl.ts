@@ -38,6 +38,7 @@ export function onSaslReply(
   const reader = new JuteReader(frame)
   const { err } = ReplyHeader.read(reader)
   cnxn.sent.shift()
+
   const token = err === 0 ? SaslToken.read(reader).token : null
   if (token === null) {
     const reason =
@@ -48,6 +49,7 @@ export function onSaslReply(
     endSession(cnxn, out, 'AuthFailed', reason)
     return false
   }
+
   const given = directives(token)
   if (exchange.proof === null) {
     exchange.proof = answerTo(given, login, cnxn)
@@ -59,6 +61,7 @@ export function onSaslReply(
     )
     return false
   }
+
   if (given?.get('rspauth') !== digestProof('', exchange.proof)) {
     rejectServer(cnxn, out, 'the server does not prove that it knows the password')
     return false
@@ -75,7 +78,8 @@ function answerTo(
   const cnonce = Array.from({ length: 4 }, () => random.next().toString(16).padStart(8, '0')).join(
     '',
   )
-  const [realm = '', nonce = ''] = [given?.get('realm'), given?.get('nonce')]
+  const realm = given?.get('realm') ?? ''
+  const nonce = given?.get('nonce') ?? ''
   return {
     user: username,
     realm,

@@ -11,6 +11,7 @@ import type { Cnxn, Out, Waiting } from './state.ts'
 export function dropLink(cnxn: Cnxn, out: Out, gone: boolean): void {
   if (cnxn.link !== 0 && !gone) out.push({ kind: 'close', connection: cnxn.link })
   dropProbe(cnxn, out)
+
   cnxn.link = 0
   cnxn.server = null
   cnxn.inbox = new FrameReader(cnxn.options.maxFrameLength)
@@ -21,6 +22,7 @@ export function dropLink(cnxn: Cnxn, out: Out, gone: boolean): void {
   cnxn.weakenedAt.clear()
   cnxn.keepsAllKinds = undefined
   cnxn.refusesAddWatch = false
+
   for (const timer of ['connect', 'ping', 'silence', 'probe'] as const)
     out.push({ kind: 'cancelTimer', timer })
 }
@@ -52,10 +54,12 @@ export function endSession(
   dropLink(cnxn, out, cnxn.link === 0)
   for (const timer of ['expiry', 'heartbeat', 'reconnect', 'close'] satisfies ClientTimer[])
     out.push({ kind: 'cancelTimer', timer })
+
   cnxn.connection = connection
   cnxn.session = 'LOST'
   failAll(out, takeSent(cnxn), ending === 'AuthFailed' ? code : 'CONNECTIONLOSS', true, detail)
   failAll(out, cnxn.queue.splice(0), code, false, detail)
+
   out.push(
     note(
       'session-ended',

@@ -109,6 +109,7 @@ export function createOp(
   const mode = modeOf(fields.mode)
   const isSequential = mode.includes('SEQUENTIAL')
   validatePath(path, isSequential)
+
   const record = {
     // The server appends the number to the path, so `/` in the chroot `/app` must become `/app/`.
     // Java sends `/app`, and gets `/app0000000000`, which is outside the chroot.
@@ -117,6 +118,7 @@ export function createOp(
     acl: aclOf(fields.acl ?? defaultAcl),
     flags: CreateMode[mode],
   }
+
   if (mode.endsWith('_WITH_TTL')) {
     const { ttl = -1 } = fields
     expectArgument(Number.isFinite(ttl), 'ttl', 'a number of milliseconds', ttl)
@@ -131,6 +133,7 @@ export function multiOp(chroot: string, op: TransactionOp, defaultAcl: readonly 
   if ('parents' in op && op.parents)
     throw new TypeError('parents: a transaction cannot create missing parents; create them first')
   if (op.op === 'create') return createOp(chroot, op.path, op, defaultAcl)
+
   validatePath(op.path)
   const path = prependChroot(chroot, op.path)
   if (op.op === 'delete')
@@ -154,8 +157,10 @@ export function multiOp(chroot: string, op: TransactionOp, defaultAcl: readonly 
 /** The results that a server gives if this operation of a transaction finds no node. */
 export function resultsOfMissingNode(ops: readonly TransactionOp[], index: number): MultiResult[] {
   const { OK, NONODE, RUNTIMEINCONSISTENCY } = KeeperErrorCode
-  const errorOf = (i: number) => (i < index ? OK : i === index ? NONODE : RUNTIMEINCONSISTENCY)
-  return ops.map((_, i) => ({ kind: 'error', err: errorOf(i) }))
+  return ops.map((_, i) => {
+    if (i === index) return { kind: 'error', err: NONODE }
+    return { kind: 'error', err: i < index ? OK : RUNTIMEINCONSISTENCY }
+  })
 }
 
 /** Converts the results of a transaction. Throws a MultiError if it failed. */

@@ -67,11 +67,13 @@ export class WatchRegistry {
       for (const watch of this.tables[kind].get(path) ?? []) fired.add(watch)
       this.tables[kind].delete(path)
     }
+
     if (type !== 'NodeChildrenChanged') {
       take('data')
       take('exist')
     }
     if (type === 'NodeChildrenChanged' || type === 'NodeDeleted') take('child')
+
     for (const watch of this.tables.persistent.get(path) ?? []) fired.add(watch)
     if (type !== 'NodeChildrenChanged')
       for (const watch of this.recursiveAbove(path)) fired.add(watch)

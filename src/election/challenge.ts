@@ -9,5 +9,6 @@ import type { Sid } from '../kernel/index.ts'
  * `QuorumCnxManager.startConnection`, `handleConnection`.
  */
 export function challenge(myid: Sid, other: Sid): 'smaller' | 'itself' | 'larger' {
-  return other < myid ? 'smaller' : other > myid ? 'larger' : 'itself'
+  if (other === myid) return 'itself'
+  return other < myid ? 'smaller' : 'larger'
 }

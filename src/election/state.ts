@@ -212,12 +212,8 @@ export function awaitNotification(state: ElectionState, effects: ElectionEffect[
 
 /** Ends the election with `vote`. Source: `FastLeaderElection.setPeerState`, `leaveInstance`. */
 export function decide(state: ElectionState, vote: Vote, effects: ElectionEffect[]): void {
-  const role =
-    vote.leader === state.myid
-      ? 'LEADING'
-      : state.learnerType === 'observer'
-        ? 'OBSERVING'
-        : 'FOLLOWING'
+  const learnerRole = state.learnerType === 'observer' ? 'OBSERVING' : 'FOLLOWING'
+  const role = vote.leader === state.myid ? 'LEADING' : learnerRole
   state.role = role
   state.finalizing = false
   state.currentVote = lookingVote(vote, vote.electionEpoch)

@@ -29,6 +29,7 @@ export function unrolled<Codec>(
     write(writer, value) { ${writes.join('; ')} },
     read(reader) { return { ${reads.join(', ')} } }
   }`
+
   try {
     return new Function(...fields.map(({ codec }) => codec), code)(...codecs)
   } catch (error) {

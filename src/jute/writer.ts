@@ -75,6 +75,7 @@ export class JuteWriter {
     const start = this.length
     const at = this.reserve(4 + value.length)
     const { bytes } = this
+
     for (let i = 0; i < value.length; i++) {
       const code = value.charCodeAt(i)
       if (code > 127) {
@@ -83,6 +84,7 @@ export class JuteWriter {
       }
       bytes[at + 4 + i] = code
     }
+
     this.view.setInt32(at, value.length)
     return true
   }

@@ -23,6 +23,7 @@ export function adler32(bytes: Uint8Array, start = 1): number {
   let a = start & 0xffff
   let b = start >>> 16
   const length = bytes.length
+
   for (let i = 0; i < length; ) {
     const end = Math.min(i + ADLER_RUN, length)
     // Every byte of a log or a snapshot comes through here, and four bytes in one round take half
@@ -38,6 +39,7 @@ export function adler32(bytes: Uint8Array, start = 1): number {
       a += bytes[i]!
       b += a
     }
+
     a %= ADLER_BASE
     b %= ADLER_BASE
   }
@@ -67,6 +69,7 @@ export function crc32(bytes: Uint8Array, start = 0): number {
   const { length } = bytes
   let crc = ~start
   let i = 0
+
   // Every write comes through here on every server. Eight lookups that do not wait for each other
   // are several times faster than one after the other ("slicing-by-8").
   for (; i + 8 <= length; i += 8) {
@@ -80,6 +83,7 @@ export function crc32(bytes: Uint8Array, start = 0): number {
       table[256 + bytes[i + 6]!]! ^
       table[bytes[i + 7]!]!
   }
+
   for (; i < length; i++) crc = crcStep(crc, bytes[i]!)
   return ~crc >>> 0
 }
@@ -103,6 +107,7 @@ export function javaRandomBytes(seed: bigint, length: number): Uint8Array {
   const multiplier = 0x5deece66dn
   const mask = (1n << 48n) - 1n
   let state = (seed ^ multiplier) & mask
+
   const bytes = new Uint8Array(length)
   for (let at = 0; at < length; ) {
     state = (state * multiplier + 0xbn) & mask

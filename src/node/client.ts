@@ -48,6 +48,7 @@ export function nodeClientHost(tls?: TlsOptions, resolve: typeof lookup = lookup
   const given: TlsOptions | undefined =
     tls && Object.fromEntries(Object.entries(tls).filter(([, value]) => value !== undefined))
   const secure = given && { ...given, secureContext: createSecureContext(given) }
+
   let attempts = randomInt(1000)
   return {
     connect: (host, port, handlers) =>
@@ -107,6 +108,7 @@ function askSrvr(server: TcpNetConnectOpts, signal: AbortSignal, tls?: Connectio
       },
       closed: end,
     }
+
     const connection = openConnection(server, handlers, tls)
     const timer = setTimeout(end, SRVR_TIMEOUT)
     signal.addEventListener('abort', end)
@@ -122,6 +124,7 @@ function openConnection(
     tls === undefined
       ? connect({ ...server, noDelay: true })
       : connectTls({ ...tls, ...server }).setNoDelay(true)
+
   let reason = 'the server closed the connection'
   socket.on(tls === undefined ? 'connect' : 'secureConnect', () => handlers.connected())
   socket.on('data', (bytes) => handlers.data(bytes))
@@ -133,6 +136,7 @@ function openConnection(
         : error.message
   })
   socket.on('close', () => handlers.closed(reason))
+
   return {
     send: (bytes) => sendInTurn(socket, bytes),
     close() {

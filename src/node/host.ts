@@ -77,6 +77,7 @@ export class NodeHost {
       tls = NO_TLS,
       quorumAuth = null,
     } = options
+
     this.network = new Network(
       (event) => this.deliver(event),
       log,
@@ -144,6 +145,7 @@ export class NodeHost {
       this.events.push(event)
       return
     }
+
     this.stepping = true
     let askForTurn = false
     for (let next: PeerEvent | undefined = event; next !== undefined; next = this.events.shift()) {
@@ -151,6 +153,7 @@ export class NodeHost {
       if (next.kind !== 'turn') askForTurn = true
     }
     this.stepping = false
+
     if (askForTurn) this.askForTurn()
   }
 

@@ -45,6 +45,8 @@ export interface RunningServer {
   readonly ended: Promise<{ readonly code: number; readonly message: string }>
 }
 
+type Exit = Awaited<RunningServer['ended']>
+
 /** A data folder that cannot be used; the process ends with Java's exit code for it. */
 export class UnusableFolder extends Error {
   override name = 'UnusableFolder'
@@ -71,36 +73,33 @@ export async function runServer(
   const { dataDirAutocreate } = configuration
   const snap = useFolder('dataDir', configuration.dataDir, dataDirAutocreate)
   const logs = useFolder('dataLogDir', configuration.dataLogDir, dataDirAutocreate)
+
   const closing: (() => void)[] = []
   const close = () => {
     for (const part of closing.splice(0)) part()
   }
   for (const folder of new Set([snap, logs])) closing.push(await lockFolder(folder))
-  log('info', startingLine(configuration))
-  for (const warning of configuration.warnings) log('warn', warning)
-  const { clientPort, secureClientPort } = configuration.peer
-  if (clientPort === null && secureClientPort === null) log('warn', NO_CLIENT_PORT)
+
+  logStart(configuration, log)
   const expiry = new CertificateExpiry(log)
   expiry.use(configuration.tls)
+
   const { admin, prometheus, autopurge, observerMasterPort } = configuration
   const disk = new NodeDisk({ log: logs, snap }, configuration.peer.forceSync)
   // On a full disk, the first write would end the server before a purge had made room.
   if (autopurge !== null) await purge(disk, autopurge.retain, log)
-  const trustsEmpty =
-    configuration.properties.get('zookeeper.snapshot.trust.empty')?.toLowerCase() === 'true'
-  await makeReadable(snap, logs, trustsEmpty, log).catch(({ message }: Error) => {
-    close()
-    throw new UnusableFolder(`${message}: check the free space and the permissions in ${snap}`)
-  })
-  const isNew = takeInitializeFile(configuration)
-  const machine = createMachine({
-    ...configuration.peer,
-    heapLimit: configuration.heapLimit,
-    mayBeginEmpty: isNew || configuration.dbAutocreate || configuration.peer.ensemble === null,
-  })
+  await makeReadable(snap, logs, trustsEmptySnapshot(configuration), log).catch(
+    ({ message }: Error) => {
+      close()
+      throw new UnusableFolder(`${message}: check the free space and the permissions in ${snap}`)
+    },
+  )
+
+  const machine = createMachine(settingsForStart(configuration))
   const facts = (now: Now) => gatherFacts(configuration, snap, logs, now, expiry.firstExpiry)
-  let end: (result: { readonly code: number; readonly message: string }) => void
-  const ended = new Promise<{ readonly code: number; readonly message: string }>((resolve) => {
+
+  let end: (exit: Exit) => void
+  const ended = new Promise<Exit>((resolve) => {
     end = resolve
   })
   const host = new NodeHost(machine, {
@@ -116,6 +115,7 @@ export async function runServer(
       void Promise.race([host.release(), timeout]).then(() => end({ code, message }))
     },
   })
+
   try {
     if (admin !== null)
       closing.push(await openAdminServer(admin, configuration.tls, machine, host, snap, facts, log))
@@ -126,23 +126,38 @@ export async function runServer(
     close()
     throw error
   }
+
   if (autopurge !== null)
     closing.push(everyHours(autopurge.hours, () => void purge(disk, autopurge.retain, log)))
   closing.push(everyHours(1, () => expiry.check()))
+
   const renew = (tls: ServerTls) => {
     host.renewTls(tls)
     expiry.use(tls)
   }
   if (configuration.tlsRenewal !== null)
     closing.push(watchCertificates(configuration.tlsRenewal, renew, log))
+
   host.start()
   const { auditUser } = configuration.peer
   if (auditUser !== null) log('info', serverLine(auditUser, 'serverStart', 'success'))
+
   const stop = () => {
     if (auditUser !== null) log('info', serverLine(auditUser, 'serverStop', 'invoked'))
     host.stop()
   }
   return { stop, ended }
+}
+
+function trustsEmptySnapshot({ properties }: ServerConfiguration): boolean {
+  return properties.get('zookeeper.snapshot.trust.empty')?.toLowerCase() === 'true'
+}
+
+/** Call it only once, because it consumes the file `initialize`. */
+function settingsForStart(configuration: ServerConfiguration): PeerSettings {
+  const { peer, heapLimit, dbAutocreate } = configuration
+  const isNew = takeInitializeFile(configuration)
+  return { ...peer, heapLimit, mayBeginEmpty: isNew || dbAutocreate || peer.ensemble === null }
 }
 
 /** Returns the hook that writes the dynamic configuration file. */
@@ -167,6 +182,14 @@ function everyHours(hours: number, act: () => void): () => void {
   let passed = 0
   const timer = setInterval(() => ++passed % hours === 0 && act(), HOUR)
   return () => clearInterval(timer)
+}
+
+function logStart(configuration: ServerConfiguration, log: Log): void {
+  log('info', startingLine(configuration))
+  for (const warning of configuration.warnings) log('warn', warning)
+
+  const { clientPort, secureClientPort } = configuration.peer
+  if (clientPort === null && secureClientPort === null) log('warn', NO_CLIENT_PORT)
 }
 
 /** The first line of the log. */
@@ -197,6 +220,7 @@ async function openAdminServer(
     if (action !== null) host.administer(action)
     return body
   }
+
   const authorize: Authorize = ({ authorization, remoteAddress }, needs) =>
     machine.authorize({
       authorization,
@@ -204,6 +228,7 @@ async function openAdminServer(
       needs,
       hasOpenClientPort: hasOpenClientPort(remoteAddress, machine.describe(), tls),
     })
+
   try {
     const backups = new BackupCommands(
       machine,
@@ -240,6 +265,7 @@ async function openMetricsPort(
       body: prometheusReport(machine.describe(), exported),
     }
   }
+
   try {
     const server = await serveHttp(host, port, METRICS_IDLE_TIMEOUT, ({ url }) =>
       url.pathname === '/metrics' ? answer() : httpError(404, 'Not Found'),

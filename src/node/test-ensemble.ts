@@ -115,12 +115,14 @@ export class TestServer {
   /** Starts the server again, with its previous data. Does nothing if it is running. */
   start(): void {
     if (this.isRunning) return
+
     const configuration = this.#configuration
     const folder = path.join(configuration.dataDir, 'version-2')
     fs.mkdirSync(folder, { recursive: true })
     const peer = createPeer(configuration.peer)
     peer.observer = this.#changed
     const disk = new NodeDisk({ log: folder, snap: folder }, configuration.peer.forceSync)
+
     let end: () => void = () => undefined
     const ended = new Promise<void>((resolve) => {
       end = resolve
@@ -134,6 +136,7 @@ export class TestServer {
       end()
       this.#changed()
     }
+
     const host = new NodeHost(this.#watched(peer), {
       disk,
       log,
@@ -371,6 +374,7 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
     settings = {},
     log = () => undefined,
   } = options
+
   for (const [name, value] of Object.entries({ servers, observers }))
     expectArgument(Number.isInteger(value), name, 'a whole number', value)
   expectArgument(
@@ -381,6 +385,7 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
   )
   const isObject = typeof settings === 'object' && settings !== null
   expectArgument(isObject, 'settings', 'an object such as { maxClientCnxns: 10 }', settings)
+
   if (servers < 1 || servers + observers > 9)
     throw new RangeError('an ensemble has from 1 to 9 servers')
   if (servers === 1 && observers > 0)
@@ -388,6 +393,7 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
   const size = servers + observers
   if (chosen !== undefined && chosen.length !== size)
     throw new RangeError(`${size} servers need as many ports, not ${chosen.length}`)
+
   const ports = await freePorts(size * 3)
   const port = (index: number, which: number) =>
     (which === 0 ? chosen?.[index] : undefined) ?? ports[index * 3 + which]!
@@ -395,6 +401,7 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
     const role = i < servers ? 'participant' : 'observer'
     return [`server.${i + 1}`, `${HOST}:${port(i, 1)}:${port(i, 2)}:${role};${HOST}:${port(i, 0)}`]
   })
+
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-ensemble-'))
   const configure = (i: number) => {
     const own = {
@@ -405,6 +412,7 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
     const all = { ...DEFAULTS, tickTime, ...settings, ...own, ...Object.fromEntries(members) }
     return writeConfiguration(path.join(folder, String(i + 1)), i + 1, all)
   }
+
   let configurations: ServerConfiguration[]
   try {
     configurations = Array.from({ length: size }, (_, i) => configure(i))
@@ -412,9 +420,11 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
     fs.rmSync(folder, { recursive: true, force: true })
     throw error
   }
+
   // A misspelled setting is only a warning, and most tests read no log.
   for (const warning of configurations[0]?.warnings ?? [])
     if (Object.keys(settings).some((name) => warning.includes(name))) process.emitWarning(warning)
+
   const ensemble = new TestEnsemble(folder, configurations, log)
   for (const server of ensemble.servers) server.start()
   try {

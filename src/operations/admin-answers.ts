@@ -2,7 +2,7 @@
  * The responses of the AdminServer's commands, with ZooKeeper's field names and order. Source:
  * `Commands`.
  */
-import { counterOf, epochOf } from '../kernel/index.ts'
+import { ascending, counterOf, epochOf } from '../kernel/index.ts'
 import type { ConnectionView, PeerSettings, ServerView, SizesView } from '../peer/index.ts'
 import type { HostFacts } from './facts.ts'
 import type { Json } from './json.ts'
@@ -170,8 +170,9 @@ export function stats(view: ServerView, facts: HostFacts): Fields {
 export function votingView({ settings }: ServerView): Fields {
   const { ensemble } = settings
   if (ensemble === null) return { current_config: {} }
+
   const voters = [...ensemble.verifier.votingMembers]
-    .sort((a, b) => (a < b ? -1 : 1))
+    .sort(ascending)
     .flatMap((sid) => ensemble.servers.get(sid) ?? [])
   const shown = voters.map((server): [string, Json] => [
     String(server.id),

@@ -1,5 +1,6 @@
 /** The table of the AdminServer's commands, and how their results become responses. */
 
+import { ascending } from '../kernel/index.ts'
 import type { AdminAction, ServerView } from '../peer/index.ts'
 import {
   configuration,
@@ -104,7 +105,7 @@ const COMMANDS: readonly Command[] = [
     run: (_, { properties }) =>
       Object.fromEntries(
         [...properties]
-          .sort(([a], [b]) => (a < b ? -1 : 1))
+          .sort(([a], [b]) => ascending(a, b))
           .map(([name, value]) => [name, maskProperty(name, value)]),
       ),
   },
@@ -172,9 +173,7 @@ const HOST_COMMANDS = ['restore', 'shed_connections', 'snapshot']
 
 /** The page at `/commands`: a link for each command. Source: `JettyAdminServer.commandLinks`. */
 export function adminCommandLinks(commandUrl: string): string {
-  const names = [...HOST_COMMANDS, ...COMMANDS.map(({ names }) => names[0]!)].sort((a, b) =>
-    a < b ? -1 : 1,
-  )
+  const names = [...HOST_COMMANDS, ...COMMANDS.map(({ names }) => names[0]!)].sort(ascending)
   return names.map((name) => `<a href="${commandUrl}/${name}">${name}</a>\n<br/>\n`).join('')
 }
 

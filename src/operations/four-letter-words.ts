@@ -25,7 +25,10 @@ const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests'
 /** Answered whether or not the server serves. */
 const ALWAYS = {
   ruok: () => 'imok',
-  isro: ({ mode }) => (mode === null ? 'null' : mode === 'read-only' ? 'ro' : 'rw'),
+  isro: ({ mode }) => {
+    if (mode === null) return 'null'
+    return mode === 'read-only' ? 'ro' : 'rw'
+  },
   gtmk: ({ traceMask }) => String(traceMask),
   stmk: (_, __, argument) => setTraceMask(argument),
   hash: (view) => (view.mode === null ? NOT_SERVING : digestsReport(view)),

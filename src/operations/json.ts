@@ -32,6 +32,7 @@ export function printJson(value: Json, indent = ''): string {
       : `[ ${value.map((element) => printJson(element, indent)).join(', ')} ]`
   }
   if (isDouble(value)) return double(value.double)
+
   const entries = value instanceof Map ? [...value] : Object.entries(value)
   if (entries.length === 0) return '{ }'
   const deeper = `${indent}  `

@@ -18,6 +18,7 @@ export function serverReport(
   if (mode === 'read-only') lines.push('READ-ONLY mode; serving only read-only clients')
   if (withClients)
     lines.push('Clients:', ...view.connections.map((connection) => `${briefly(connection)})`), '')
+
   lines.push(
     'Latency min/avg/max: ' +
       `${traffic.latency.min}/${double(average(traffic.latency))}/${traffic.latency.max}`,
@@ -29,6 +30,7 @@ export function serverReport(
     `Mode: ${mode}`,
     `Node count: ${view.tree.znodes}`,
   )
+
   if (leading !== null) {
     const { last, min, max } = leading.proposalSize
     lines.push(`Proposal sizes last/min/max: ${last}/${min}/${max}`)

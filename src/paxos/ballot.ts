@@ -1,5 +1,5 @@
 /** Ballots number the proposals. Each attempt to get a value chosen uses a ballot of its own. */
-import type { Sid } from '../kernel/index.ts'
+import { ascending, type Sid } from '../kernel/index.ts'
 
 /**
  * The number of a proposal. Two proposers never use the same ballot, because it contains the
@@ -15,7 +15,7 @@ export interface Ballot {
 export function compareBallots(a: Ballot | null, b: Ballot | null): number {
   if (a === null || b === null) return (a === null ? 0 : 1) - (b === null ? 0 : 1)
   if (a.round !== b.round) return a.round - b.round
-  return a.proposer < b.proposer ? -1 : a.proposer > b.proposer ? 1 : 0
+  return ascending(a.proposer, b.proposer)
 }
 
 /** The smallest ballot of this proposer that is above another one. */

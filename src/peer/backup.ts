@@ -38,6 +38,7 @@ export class Backup {
       )
     }
     if (this.frozen.releasedBecause !== null) throw new Error(this.frozen.releasedBecause)
+
     const chunk = this.serializer.next()
     if (chunk === null) {
       this.isComplete = true

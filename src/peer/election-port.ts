@@ -86,6 +86,7 @@ export class ElectionPort {
     assert(me !== undefined, `server ${myid} is not in the configuration`)
     this.service = service
     this.out = out
+
     this.election = createElection({
       myid,
       learnerType: roleIn(configuration, myid),
@@ -199,6 +200,7 @@ export class ElectionPort {
       this.connect({ kind: 'introduced', connection, message }, now)
       return true
     }
+
     const body = cnxn.incoming.frame(MAX_NOTIFICATION_LENGTH)
     if (body === null) return false
     const notification = decodeNotification(body)
@@ -284,6 +286,7 @@ export class ElectionPort {
       .flatMap((address) => parseAddress(address) ?? [])
       .map((address) => (aliases.includes(address.host) ? address : { ...address, aliases }))
     const targets = announced.length > 0 ? announced : configured
+
     if (targets.length === 0) {
       this.connect(
         { kind: 'connectFailed', sid, reason: `server ${sid} is not in the configuration` },

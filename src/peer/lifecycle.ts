@@ -103,13 +103,16 @@ export class Lifecycle {
     const { server } = this
     server.committedLog.clear()
     for (const txn of result.recent) server.committedLog.add(txn)
+
     if (server.role?.truncated(now)) return
     if (this.phase !== 'recovering') return
     if (server.settings.ensemble === null) return this.standAlone(now)
+
     const epochs = epochsOf(result)
     if ('failure' in epochs) return this.exit(1, epochs.failure)
     server.store.acceptedEpoch = epochs.accepted
     server.store.currentEpoch = epochs.current
+
     if (this.hasLostData) {
       const how =
         'If the whole ensemble is new, ' +
@@ -120,12 +123,14 @@ export class Lifecycle {
           `this server does not vote before a leader has sent it the data. ${how}`,
       )
     }
+
     // A member of an ensemble persists acceptedEpoch before it logs anything. If that file is
     // missing, an operator has copied the data here.
     if (result.acceptedEpoch === null && this.configNode.recorded !== null) {
       this.configNode.set(now)
       server.store.takeSnapshot(now)
     }
+
     this.configNode.write(now)
     this.openPorts()
     this.look(now)
@@ -159,17 +164,21 @@ export class Lifecycle {
       this.electionPort !== null && store.settled,
       'an election needs an ensemble and a durable log',
     )
+
     this.phase = 'LOOKING'
     if (database.lastProcessedZxid !== this.restorer.zxid) this.restorer.end('replaced')
     this.configNode.takeUpChange(now)
     this.lookingSince = now.elapsed
+
     const appointment = this.ports.membership?.takeAppointment() ?? null
     if (appointment !== null)
       return this.electionPort.appointed(appointment.leader, appointment.zxid, now)
+
     if (this.servingSince > 0) this.unavailableSince ??= now.elapsed
     metrics.looking.add()
     this.log('info', 'LOOKING')
     this.setReadOnlyTimer()
+
     if (this.isObserver) {
       this.electionPort.look(NO_SID, NO_SID as bigint, NO_SID as bigint, now)
     } else {
@@ -193,13 +202,16 @@ export class Lifecycle {
   elected(state: Exclude<ServerState, 'LOOKING'>, vote: Vote, now: Now): void {
     // An election may end in the same turn in which the server is told to stop.
     if (this.phase === 'stopping') return
+
     const { server, ports } = this
     this.endReadOnly()
     this.phase = 'role'
     this.electedEpoch = vote.peerEpoch
+
     server.metrics.electionTime.add(now.elapsed - this.lookingSince)
     this.log('info', state === 'LEADING' ? 'LEADING' : `${state} server ${vote.leader}`)
     server.observe({ kind: 'elected', leader: vote.leader })
+
     const role =
       state === 'LEADING'
         ? new Leading(server, server.clients, ports, now)

@@ -104,6 +104,7 @@ export class Membership {
   ): boolean {
     const { configuration: former, next, type } = this
     if (!this.isChangeable || configuration.version <= former.version) return false
+
     this.set(
       configuration,
       next !== null && next.version > configuration.version ? next : null,
@@ -111,6 +112,7 @@ export class Membership {
     )
     this.own = configuration.servers.get(this.myid) ?? this.own
     if (sameMembers(configuration, former)) return false
+
     const stays =
       appointment === null
         ? leader === null || configuration.verifier.votingMembers.has(leader)

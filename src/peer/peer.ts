@@ -93,6 +93,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     this.settings = settings
     this.rules = requestRules(settings)
     this.capacityWarnings = new CapacityWarnings(memoryBudget(settings.heapLimit).database)
+
     this.database = new ZKDatabase(
       new DataTree({
         extendedTypes: settings.extendedTypesEnabled,
@@ -101,6 +102,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
     )
     this.committedLog = new CommittedLog(settings.commitLogCount)
     this.store = new Store(settings, this.database, this, random, this.metrics, this.out)
+
     this.clients = new ClientPort(this, settings, this.out)
     this.electionPort =
       settings.ensemble === null
@@ -116,6 +118,7 @@ export class Peer implements LifecycleHost, ClientService, ElectionService, Stor
       this.membership,
       this.out,
     )
+
     this.lifecycle = new Lifecycle(this, this.ports, this.electionPort, random)
   }
 

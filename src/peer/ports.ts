@@ -101,12 +101,15 @@ export class Ports implements QuorumPorts {
       this.out.push({ kind: 'unlisten', port: 'election' })
       this.listenForServers('election')
     }
-    const [former, { clientAddress }] = [from.clientAddress ?? this.clientAddress(), to]
+
+    const former = from.clientAddress ?? this.clientAddress()
+    const { clientAddress } = to
     if (
       clientAddress === null ||
       (clientAddress.host === former?.host && clientAddress.port === former.port)
     )
       return
+
     this.out.push({ kind: 'unlisten', port: 'client' })
     this.listen('client', clientAddress.host, clientAddress.port)
   }
@@ -159,6 +162,7 @@ export class Ports implements QuorumPorts {
       this.out.push({ kind: 'close', connection, reason: 'not leading' })
       return
     }
+
     this.ports.set(connection, port)
     if (port === 'client') {
       this.clients.accepted(

@@ -83,6 +83,7 @@ export class Restore {
       this.epoch,
       BigInt(stream.reduce((sum, chunk) => adler32(chunk, sum), 1) % COUNTERS),
     )
+
     this.store = store
     this.stream = stream
     this.hasEpochs = hasEpochs

@@ -182,6 +182,7 @@ export class FinalRequestProcessor implements ReadService {
       this.out.push({ kind: 'sessionCreated', connection, sessionId, valid: true })
       return
     }
+
     if (request.type === OpCode.multi) {
       if (result.results?.some(({ err }) => err === KeeperErrorCode.SESSIONMOVED))
         return this.refuse(request, KeeperErrorCode.SESSIONMOVED)
@@ -191,6 +192,7 @@ export class FinalRequestProcessor implements ReadService {
       )
       return
     }
+
     if (result.err !== 0) return this.refuse(request, result.err)
     if (txn.kind === 'reconfig') {
       return this.reply(
@@ -198,6 +200,7 @@ export class FinalRequestProcessor implements ReadService {
         replyFrame(cxid, zxid, 0, GetDataResponse, { data: txn.data, stat: result.stat! }),
       )
     }
+
     this.reply(request, writeReply(request.type, cxid, zxid, result))
     if (header.type === OpCode.closeSession) {
       this.out.push({

@@ -114,6 +114,7 @@ export class OutstandingChanges {
       dataLength = node.dataLength,
     } = difference
     const { path, ephemeralOwner } = node
+
     this.add({
       zxid,
       path,

@@ -1,5 +1,5 @@
 /** The members of an ensemble, their addresses, and the rule for its quorums. */
-import type { Sid } from '../kernel/index.ts'
+import { ascending, type Sid } from '../kernel/index.ts'
 import { hierarchical } from './hierarchical.ts'
 import { majority } from './majority.ts'
 import type { QuorumVerifier } from './verifier.ts'
@@ -72,14 +72,16 @@ export function configurationOf(
     groups = new Map<bigint, readonly Sid[]>(),
     weights = new Map<Sid, number>(),
   } = options
+
   const members = new Map(
-    [...servers].sort((a, b) => compareIds(a.id, b.id)).map((server) => [server.id, server]),
+    [...servers].sort((a, b) => ascending(a.id, b.id)).map((server) => [server.id, server]),
   )
   const voters = [...members.values()]
     .filter(({ type }) => type === 'participant')
     .map(({ id }) => id)
   if (voters.length === 0)
     throw new ConfigurationError('no server is a participant: there is nobody to elect a leader')
+
   const isHierarchical = groups.size > 0 || weights.size > 0
   if (isHierarchical) checkGroups(groups, voters)
   return {
@@ -108,14 +110,9 @@ export function sameElectorate(a: EnsembleConfiguration, b: EnsembleConfiguratio
   return JSON.stringify(electorateOf(a)) === JSON.stringify(electorateOf(b))
 }
 
-/** Orders sids and group ids. */
-export function compareIds(a: bigint, b: bigint): number {
-  return a < b ? -1 : a > b ? 1 : 0
-}
-
 /** Orders addresses by host only, as Java does when it prints them. */
 export function compareHosts(a: QuorumAddress, b: QuorumAddress): number {
-  return a.host < b.host ? -1 : a.host > b.host ? 1 : 0
+  return ascending(a.host, b.host)
 }
 
 function checkGroups(groups: ReadonlyMap<bigint, readonly Sid[]>, voters: readonly Sid[]): void {
@@ -140,7 +137,7 @@ function fingerprint(configuration: EnsembleConfiguration): string {
   const places = [...configuration.servers.values()].map((server) => [
     [...server.addresses]
       .map(({ host, quorumPort, electionPort }) => `${host} ${quorumPort} ${electionPort}`)
-      .sort(compareTexts),
+      .sort(ascending),
     server.clientAddress && [server.clientAddress.host, server.clientAddress.port],
     server.secureClientAddress && [
       server.secureClientAddress.host,
@@ -157,12 +154,7 @@ function electorateOf({ servers, groups, verifier }: EnsembleConfiguration): unk
     verifier.weightOf(id),
   ])
   const teams = [...(groups ?? [])]
-    .sort(([a], [b]) => compareIds(a, b))
-    .map(([gid, sids]) => [String(gid), [...sids].sort(compareIds).map(String)])
+    .sort(([a], [b]) => ascending(a, b))
+    .map(([gid, sids]) => [String(gid), [...sids].sort(ascending).map(String)])
   return [verifier.kind, members, teams]
-}
-
-/** Orders strings by code unit, independently of the locale. */
-export function compareTexts(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }

@@ -3,7 +3,7 @@
  * `/zookeeper/config` and the `server.N` lines of zoo.cfg all use it.
  */
 import type { Sid } from '../kernel/index.ts'
-import { toHex } from '../kernel/index.ts'
+import { ascending, toHex } from '../kernel/index.ts'
 import type {
   ClientAddress,
   EnsembleConfiguration,
@@ -11,7 +11,7 @@ import type {
   QuorumAddress,
   QuorumServer,
 } from './configuration.ts'
-import { ConfigurationError, compareHosts, compareIds, configurationOf } from './configuration.ts'
+import { ConfigurationError, compareHosts, configurationOf } from './configuration.ts'
 import { parseProperties } from './properties.ts'
 
 /**
@@ -23,6 +23,7 @@ export function parseConfiguration(text: string): EnsembleConfiguration {
   const groups = new Map<bigint, readonly Sid[]>()
   const weights = new Map<Sid, number>()
   let version = 0n
+
   for (const { key, value, line } of parseProperties(text)) {
     try {
       if (key.startsWith('server.')) servers.set(idOf(key), parseServerLine(key, value))
@@ -36,6 +37,7 @@ export function parseConfiguration(text: string): EnsembleConfiguration {
       throw error
     }
   }
+
   return configurationOf(servers.values(), { version, groups, weights })
 }
 
@@ -48,11 +50,13 @@ export function parseServerLine(key: string, value: string): QuorumServer {
   const [server = '', client = '', secure = '', ...more] = value.split(';')
   if (more.length > 0)
     throw new ConfigurationError(`${key}=${value}: more than two client addresses`)
+
   const types = new Set<LearnerType>()
   const addresses = server.split('|').map((address) => parseAddress(key, address.trim(), types))
   if (types.size > 1)
     throw new ConfigurationError(`${key}=${value}: one server cannot be participant and observer`)
   const [type = 'participant'] = types
+
   return {
     id: idOf(key),
     addresses,
@@ -141,7 +145,7 @@ export function hashMapOrder(keys: Iterable<bigint>): bigint[] {
     const hash = Number(BigInt.asIntN(32, id ^ (id >> 32n)))
     return (hash ^ (hash >>> 16)) & (capacity - 1)
   }
-  return ids.sort((a, b) => bucketOf(a) - bucketOf(b) || compareIds(a, b))
+  return ids.sort((a, b) => bucketOf(a) - bucketOf(b) || ascending(a, b))
 }
 
 function parseAddress(key: string, text: string, types: Set<LearnerType>): QuorumAddress {
@@ -152,6 +156,7 @@ function parseAddress(key: string, text: string, types: Set<LearnerType>): Quoru
     )
   }
   if (type !== undefined) types.add(parseType(key, type))
+
   const address = {
     host,
     quorumPort: parsePort(key, quorumPort),

@@ -94,7 +94,8 @@ export class JsonNode<T> {
     const swap = async () => {
       for (;;) {
         const found = await withPath(zk, path, () => zk.getData(path, options), options)
-        const [version, value] = [found.stat.version, this.parse(found.data)]
+        const { version } = found.stat
+        const value = this.parse(found.data)
         // `change` may modify its argument, and the initial value is shared.
         const isShared = value === this.initial && typeof value === 'object'
         const own = isShared ? (JSON.parse(JSON.stringify(value)) as T) : value

@@ -1,5 +1,6 @@
 /** Service discovery: one group for each service, whose members store their addresses. */
 import { type CallOptions, type Data, text, type ZooKeeper } from '../client/index.ts'
+import { ascending } from '../kernel/index.ts'
 import { childName, clientOf, waitingOptions } from './arguments.ts'
 import { Group } from './group.ts'
 import type { Lease } from './lease.ts'
@@ -55,7 +56,7 @@ export class ServiceRegistry {
     const instancesIn = (nodes: ReadonlyMap<string, CachedNode>) =>
       [...nodes]
         .map(([child, { data }]) => ({ id: child.slice(path.length + 1), data }))
-        .sort((a, b) => (a.id < b.id ? -1 : 1))
+        .sort((a, b) => ascending(a.id, b.id))
     yield* followShared(this.zk, path, CHILDREN, instancesIn, waitingOptions(options))
   }
 

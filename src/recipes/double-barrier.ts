@@ -10,6 +10,7 @@ import {
   retryOnConnectionLoss,
   type ZooKeeper,
 } from '../client/index.ts'
+import { ascending } from '../kernel/index.ts'
 import { childName, clientOf, waitingOptions } from './arguments.ts'
 import { type Lease, ownLease } from './lease.ts'
 import { createPath, unless, withPath } from './paths.ts'
@@ -54,10 +55,12 @@ export class DoubleBarrier {
     const { signal } = waitingOptions(options)
     const join = () => ownLease(zk, `${this.members}/${this.name}`, { signal })
     const earlier = this.lease
+
     try {
       for (;;) {
         if (this.lease === null || this.lease.lost.aborted)
           this.lease = await withPath(zk, this.members, join, { signal })
+
         const missing = await watchIfMissing(zk, this.ready, { signal })
         if (missing === undefined) return
         try {
@@ -101,6 +104,6 @@ export class DoubleBarrier {
   private async list(options: CallOptions): Promise<string[]> {
     const list = () => unless('NONODE', this.zk.getChildren(this.members, options))
     const found = await retryOnConnectionLoss(this.zk, list, options)
-    return (found?.children ?? []).toSorted((a, b) => (a < b ? -1 : 1))
+    return (found?.children ?? []).toSorted(ascending)
   }
 }

@@ -49,6 +49,7 @@ export async function createNumbered(
   const creates = names.map((name): TransactionOp => {
     return { op: 'create', path: `${parent}/${mark}${name}`, mode: 'EPHEMERAL_SEQUENTIAL', data }
   })
+
   let unsure = false
   const attempt = async () => {
     const found = unsure ? await findMarked(zk, parent, mark, { signal }) : []
@@ -57,6 +58,7 @@ export async function createNumbered(
     const { results } = await zk.multi([...guards, ...creates], { signal })
     return results.flatMap((result) => (result.op === 'create' ? [result.path] : []))
   }
+
   try {
     return await retryOnConnectionLoss(zk, attempt, { signal })
   } catch (error) {
@@ -113,6 +115,7 @@ export async function withOwned<T>(
 ): Promise<T> {
   const bytes = dataOf(data)
   const { promise, resolve, reject } = withResolvers<T>()
+
   const turn = async () => {
     const before = await lastZxidOf(zk, { signal })
     try {
@@ -124,6 +127,7 @@ export async function withOwned<T>(
       if (!isKeeperError(error, 'NONODE')) await deleteSurely(zk, path, true, createdAfter(before))
     }
   }
+
   inTurn(zk, `own ${path}`, turn, { signal }).catch(reject)
   return promise
 }

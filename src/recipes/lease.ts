@@ -270,6 +270,7 @@ export function ownLease(
       const { stat } = await retryOnConnectionLoss(zk, look, { signal })
       if (stat?.czxid === known.token && !known.wasGivenUp && !known.lost.aborted) return known
     }
+
     const lost = new AbortController()
     const token = await watchOwned(zk, path, lost, { signal })
     const lease = new NamedLease(zk, path, token, lost.signal)

@@ -22,6 +22,7 @@ export async function inTurn<T>(
   const queues = queuesByClient.get(zk) ?? new Map<string, Set<() => void>>()
   const queue = queues.get(key) ?? new Set<() => void>()
   queuesByClient.set(zk, queues.set(key, queue))
+
   const { promise: started, resolve: start } = withResolvers<void>()
   queue.add(start)
   const endTurn = () => {
@@ -30,6 +31,7 @@ export async function inTurn<T>(
     if (startFirst === undefined) queues.delete(key)
     else startFirst()
   }
+
   try {
     if (queue.size > 1) await untilFired([started], options)
     options.signal?.throwIfAborted()

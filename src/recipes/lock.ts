@@ -65,8 +65,10 @@ export class Lock {
       const lease = await this.acquire(options)
       // A task that hangs after its lease is lost must not block the other calls.
       onAbort(lease.lost, endTurn)
+
       const outcome = (async () => task(lease))()
       await Promise.allSettled([outcome])
+
       try {
         await lease.release({ signal })
       } catch (error) {

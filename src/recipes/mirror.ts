@@ -147,6 +147,7 @@ export class Mirror<Entry extends Version> {
   ): AsyncGenerator<T, never, void> {
     if (this.listeners.size === 0) void this.followConnection()
     this.listeners.add(listener)
+
     const leave = () => {
       this.listeners.delete(listener)
       this.endIfUnused(signal?.reason ?? new Error('the last loop over the cache has ended'))
@@ -155,6 +156,7 @@ export class Mirror<Entry extends Version> {
     // The loop may never ask for another value, so the signal itself must remove the watches.
     const unsubscribe = onAbort(signal, leave)
     if (signal?.aborted) leave()
+
     try {
       signal?.throwIfAborted()
       // This read comes after the client's earlier writes, so the first value shows them.
@@ -192,12 +194,14 @@ export class Mirror<Entry extends Version> {
   async watchRoot(mode: WatchMode): Promise<boolean> {
     const { zk, root, signal, scope } = this
     if (this.unwatchRoot !== undefined) return false
+
     const onGap = () => (mode === 'PERSISTENT' ? this.markStale(root) : this.markGap())
     // The loop below takes each event at once, so the watch needs no bound.
     const add = () => zk.addWatch(root, { mode, signal, onGap, bound: Number.MAX_SAFE_INTEGER })
     const events = await retryOnConnectionLoss(zk, add, { signal })
     this.unwatchRoot = () => void events.return()
     if (signal.aborted) this.unwatchRoot()
+
     const markEach = async () => {
       for await (const event of events) {
         const path = event.path && scope.staleAfter(event, root)
@@ -307,6 +311,7 @@ export class Mirror<Entry extends Version> {
       if (entry === undefined) entries.delete(path)
       else entries.set(path, entry)
     }
+
     this.version ||= 1
     this.firstRound.resolve()
   }

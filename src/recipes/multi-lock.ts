@@ -1,5 +1,6 @@
 /** Several locks at once: all of them, or none. */
 import type { CleanUpOptions, ZooKeeper } from '../client/index.ts'
+import { ascending } from '../kernel/index.ts'
 import type { Lease, LeaseOptions } from './lease.ts'
 import { Lock } from './lock.ts'
 import type { PathOptions } from './paths.ts'
@@ -66,7 +67,7 @@ export class MultiLock {
           "as in new MultiLock(zk, ['/one', '/two'])",
       )
     }
-    const sorted = [...new Set(paths)].sort((a, b) => (a < b ? -1 : 1))
+    const sorted = [...new Set(paths)].sort(ascending)
     this.locks = sorted.map((path) => new Lock(zk, path, options))
   }
 

@@ -174,6 +174,7 @@ export class Queue {
         `priority ${priority}: a whole number from 0 to ${PRIORITIES - 1} is expected`,
       )
     }
+
     const path = `${items}/${priority}-`
     const item = { op: 'create', path, mode: 'PERSISTENT_SEQUENTIAL', data: dataOf(data) } as const
     for (;;) {
@@ -252,6 +253,7 @@ export class Queue {
     const path = `${this.items}/${name}`
     const claim = `${this.claims}/${name}`
     const receipt = `${this.claims}/_c_${mark}`
+
     const create = async () => {
       try {
         await zk.multi([
@@ -267,6 +269,7 @@ export class Queue {
       }
     }
     if (!(await retryOnConnectionLoss(zk, create))) return undefined
+
     const itemWith = (data: Uint8Array | null) => new Item(zk, name, data, path, claim, receipt)
     try {
       return itemWith((await retryOnConnectionLoss(zk, () => zk.getData(path))).data)

@@ -91,13 +91,16 @@ async function readBeside(
   const names = namesOf('read')
   const isWriter = numbers.length === names.length && !numbers.includes(undefined)
   if (!isWriter || !writer.path.startsWith(`${path}/`)) return null
+
   const { signal } = options
   const mark = await newMark(zk, { signal })
   const nodes = names.map((name, i) => `${path}/_c_${mark}-${name}${numbers[i]}`)
   const taken = nodes.map((node) => ownLease(zk, node, options))
+
   try {
     const lost = AbortSignal.any((await Promise.all(taken)).map((lease) => lease.lost))
     const reader = new Lease(zk, nodes[0]!, writer.token, lost, nodes, isOfThisSession)
+
     // If the writer is gone, another client may have got the lock before the reader was created.
     const checks = writer.nodes.map((node) => ({ op: 'check', path: node, version: -1 }) as const)
     await retryOnConnectionLoss(zk, () => zk.multi(checks, { signal }), { signal })

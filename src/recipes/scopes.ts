@@ -6,6 +6,7 @@
  * events.
  */
 import { isKeeperError, parentOf, retryOnConnectionLoss } from '../client/index.ts'
+import { ascending } from '../kernel/index.ts'
 import type { Mirror, Scope, Update } from './mirror.ts'
 import { unless } from './paths.ts'
 import { type CachedNode, read, readWatching } from './reading.ts'
@@ -53,7 +54,7 @@ export const NAMES: Scope<Listing> = {
     const listed = await listRoot(mirror, { list: !isWatched, creation: !isWatched })
     if (listed === undefined) return new Map([[mirror.root, undefined]])
     const { children, stat } = listed
-    const names = children.toSorted((a, b) => (a < b ? -1 : 1))
+    const names = children.toSorted(ascending)
     return new Map([[mirror.root, { names, czxid: stat.czxid, mzxid: stat.pzxid }]])
   },
 }
@@ -118,10 +119,12 @@ export const TREE: Scope<CachedNode> = {
       update.set(path, undefined)
       const known = entries.get(path)
       const node = await read(zk, path, { signal })
+
       // If the read is ahead of the events, a later event gives the change its place in the order.
       const isAhead = !readsAll && stale.get(path) === (node !== undefined)
       update.set(path, isAhead ? known : node)
       if (isAhead || node === undefined || node.stat.numChildren === 0) return
+
       // An earlier ACL may have hidden the descendants.
       const hasNewAcl = node.stat.aversion !== (known?.stat.aversion ?? 0)
       if (!readsAll && !hasNewAcl && stale.has(path)) return

@@ -61,12 +61,14 @@ export class TreeCache extends Cache {
   async *changes(options: CallOptions = {}): AsyncGenerator<TreeChange, void, void> {
     const { signal } = waitingOptions(options)
     signal?.throwIfAborted()
+
     const mirror = this.revive()
     const unseen: Unseen<CachedNode> = leftovers.get(this.nodes) ?? new Map()
     leftovers.delete(this.nodes)
     const keepForNextLoop = () => {
       if (this.mirror.signal.aborted) leftovers.set(this.nodes, unseen)
     }
+
     const rounds = mirror.listen(unseen, () => undefined, { signal }, keepForNextLoop)
     for await (const _round of whileSessionLives(rounds)) {
       // This loop also visits the paths that other listeners' rounds append meanwhile.

@@ -60,12 +60,14 @@ export class TwoPhaseCommit {
     const { signal } = waitingOptions(options)
     const read = async (name: string) =>
       [name, await this.read<Vote>(`${votes}/${name}`, { signal })] as const
+
     const untilDecided = async () => {
       for (;;) {
         const { children } = await zk.getChildren(votes, { signal })
         const cast = new Map(await Promise.all(children.map(read)))
         const decision = verdict(this.participants, cast, impatient)
         if (decision !== undefined) return this.createOrRead(this.outcome, decision, { signal })
+
         const again = await zk.getChildren(votes, { signal, watch: true })
         if (again.children.every((name) => cast.has(name))) await untilFired([again], { signal })
         else again.unwatch?.()

@@ -1,5 +1,5 @@
 /** Builds and parses the names of the files in a data directory. */
-import { toHex, type Zxid } from '../kernel/index.ts'
+import { ascending, toHex, type Zxid } from '../kernel/index.ts'
 import type { DiskFile } from './disk.ts'
 import { LOG_HEADER_LENGTH } from './txn-log.ts'
 
@@ -133,9 +133,7 @@ function named(files: readonly DiskFile[], prefix: string): NamedFile[] {
     const digits = name.slice(prefix.length).split('.')[0]!
     if (/^[0-9a-f]{1,16}$/i.test(digits)) found.push({ name, size, zxid: BigInt(`0x${digits}`) })
   }
-  return found.sort((a, b) =>
-    a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : a.name < b.name ? -1 : 1,
-  )
+  return found.sort((a, b) => ascending(a.zxid, b.zxid) || ascending(a.name, b.name))
 }
 
 /**

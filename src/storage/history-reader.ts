@@ -141,6 +141,7 @@ export class HistoryReader {
       this.damage = `${log.file.name} has disappeared`
       return
     }
+
     const isLast = chunk.length < this.readLength
     const at = log.offset - log.end
     log.offset += chunk.length
@@ -149,6 +150,7 @@ export class HistoryReader {
       if (isLast) log.records.finish()
       return
     }
+
     const bytes = chunk.subarray(0, dataLength(chunk))
     log.tail.isComplete = isLast
     if (bytes.length === 0) return

@@ -7,7 +7,7 @@ import { DEFAULT_MAX_LENGTH } from '../jute/index.ts'
 import { assert, formatId, type Machine, type Zxid } from '../kernel/index.ts'
 import type { DiskEffect, DiskFile, DiskOperation, DiskResult } from './disk.ts'
 import { logFilesFrom, snapshotFiles } from './file-names.ts'
-import { HistoryReader } from './history-reader.ts'
+import { HistoryReader, type HistoryRecord } from './history-reader.ts'
 import { dataLength, READ_LENGTH } from './reading.ts'
 
 /** Under heavy writes, a chunk grows up to this many bytes. */
@@ -148,45 +148,59 @@ function onProbe(state: LogRangeState, bytes: Uint8Array): LogRangeEffect[] {
 
 /** Delivers the records of the chunk that the reader has, or asks for the next chunk. */
 function readRecords(state: LogRangeState): LogRangeEffect[] {
-  const { from, upTo } = state
   const history = state.history!
   const txns: Txn[] = []
+
   while (true) {
     const item = history.next()
-    const { last } = state
     switch (item.kind) {
-      case 'read':
-        // After a pause, the reader asks for the same read again.
-        state.phase = txns.length > 0 ? 'paused' : 'reading'
-        return [txns.length > 0 ? { kind: 'txns', txns } : ask(state, item.operation)]
+      case 'record': {
+        const failure = checkContinuity(state, item)
+        if (failure !== null) return failure
+
+        const { zxid, bytes } = item
+        state.last = zxid
+        if (item.isNew && zxid <= state.upTo) txns.push({ zxid, bytes })
+        if (zxid < state.upTo) continue
+
+        // The next record may be half written, so it must not even be read.
+        return txns.length === 0 ? end(state) : [{ kind: 'txns', txns }, ...end(state)]
+      }
       case 'fileEnd':
         // If a torn tail hides a transaction, the next record shows that.
-        break
+        continue
+      case 'read':
+        return onChunkEnd(state, txns, item.operation)
       case 'damaged':
         return damaged(state, item.message)
       case 'gap':
-        return last === null ? beginsLater(state, item.next) : damaged(state, item.message)
+        return state.last === null ? beginsLater(state, item.next) : damaged(state, item.message)
       case 'end':
-        // Every transaction up to `upTo` was durable, so an earlier end is a loss.
-        if (last !== null && from < upTo) {
-          return damaged(state, `the log ends with ${formatId(last)}, before ${formatId(upTo)}`)
-        }
-        return unusable(state, `the log does not reach back to ${formatId(from)}`)
-      case 'record': {
-        const { zxid, bytes, file } = item
-        if (last === null && zxid > from) return beginsLater(state, zxid)
-        // The learner would never notice a gap at the end of an epoch, so doubt is enough.
-        if (last !== null && zxid > from && !item.isLinked) {
-          return damaged(state, `nothing shows that ${file} continues after ${formatId(last)}`)
-        }
-        state.last = zxid
-        if (item.isNew && zxid <= upTo) txns.push({ zxid, bytes })
-        // The next record may be half written, so it must not even be read.
-        if (zxid < upTo) break
-        return txns.length === 0 ? end(state) : [{ kind: 'txns', txns }, ...end(state)]
-      }
+        return endsEarlier(state)
     }
   }
+}
+
+/** Gives up the range if transactions may be missing before this record. Otherwise returns null. */
+function checkContinuity(state: LogRangeState, record: HistoryRecord): LogRangeEffect[] | null {
+  const { from, last } = state
+  if (record.zxid <= from) return null
+  if (last === null) return beginsLater(state, record.zxid)
+  if (record.isLinked) return null
+
+  // The learner would never notice a gap at the end of an epoch, so doubt is enough.
+  return damaged(state, `nothing shows that ${record.file} continues after ${formatId(last)}`)
+}
+
+function onChunkEnd(state: LogRangeState, txns: Txn[], nextRead: DiskOperation): LogRangeEffect[] {
+  if (txns.length > 0) {
+    // After a pause, the reader asks for the same read again.
+    state.phase = 'paused'
+    return [{ kind: 'txns', txns }]
+  }
+
+  state.phase = 'reading'
+  return [ask(state, nextRead)]
 }
 
 function end(state: LogRangeState): LogRangeEffect[] {
@@ -197,6 +211,14 @@ function end(state: LogRangeState): LogRangeEffect[] {
 /** Older logs have been purged, or the history began with a leader's snapshot. */
 function beginsLater(state: LogRangeState, first: Zxid): LogRangeEffect[] {
   return unusable(state, `the log begins with ${formatId(first)} only`)
+}
+
+function endsEarlier(state: LogRangeState): LogRangeEffect[] {
+  const { from, upTo, last } = state
+  // Every transaction up to `upTo` was durable, so an earlier end is a loss.
+  if (last !== null && from < upTo)
+    return damaged(state, `the log ends with ${formatId(last)}, before ${formatId(upTo)}`)
+  return unusable(state, `the log does not reach back to ${formatId(from)}`)
 }
 
 function damaged(state: LogRangeState, reason: string): LogRangeEffect[] {

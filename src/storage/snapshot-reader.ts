@@ -69,6 +69,7 @@ export class SnapshotReader {
   push(bytes: Uint8Array): SnapshotReading {
     this.input = this.input.length === 0 ? bytes : concatBytes([this.input, bytes])
     this.summed = 0
+
     const reader = new JuteReader(this.input, 0, this.maxLength)
     let sound = 0
     try {
@@ -80,6 +81,7 @@ export class SnapshotReader {
       const wantsMore = error instanceof JuteError && error.incomplete
       if (!wantsMore) return failure(error)
     }
+
     if (this.section === 'over') return { kind: 'done', leftover: this.input.length - sound }
     this.sumUpTo(sound)
     this.input = this.section === 'tail' ? new Uint8Array(0) : this.input.slice(sound)

@@ -174,7 +174,8 @@ function writeNext(state: SnapshotWriterState): SnapshotWriterEffect[] {
 /** The former history may have a snapshot with the same name, and may be useless without it. */
 function rename(state: SnapshotWriterState): SnapshotWriterEffect[] {
   const { zxid, formerPrefix } = state
-  const [file, to] = [unfinishedSnapshotFile(zxid), snapshotFile(zxid)]
+  const file = unfinishedSnapshotFile(zxid)
+  const to = snapshotFile(zxid)
   state.phase = 'renaming'
   if (formerPrefix === null) return [ask(state, { kind: 'rename', file, to })]
   const former = zxid > 0n ? { former: withPrefix(formerPrefix, to) } : {}

@@ -112,6 +112,7 @@ function onDisk(state: TruncateState, token: number, result: DiskResult): Trunca
   if (result.kind === 'failed')
     return fail(state, `the log cannot be truncated: ${result.message}`, true)
   if (token !== state.token) return []
+
   switch (state.phase) {
     case 'listing':
       assert(result.kind === 'listing', 'a list is answered by a listing')

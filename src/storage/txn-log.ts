@@ -196,9 +196,11 @@ export class LogReader {
         `the file has only ${this.bytes.length} bytes, which is less than its header`,
       )
     }
+
     const magic = this.view.getInt32(0)
     if (magic !== LOG_MAGIC)
       return this.damage(0, `invalid magic number ${hex32(magic)}, expected ${hex32(LOG_MAGIC)}`)
+
     const dbid = this.view.getBigUint64(8)
     this.previousZxid = dbid & ~ONE_BATCH
     this.isOneBatch = dbid >= ONE_BATCH

@@ -1,4 +1,4 @@
-import { hexOf, sha1, unreachable, utf8, type Zxid } from '../kernel/index.ts'
+import { ascending, hexOf, sha1, unreachable, utf8, type Zxid } from '../kernel/index.ts'
 import { KeeperErrorCode, type Transaction, type Txn, type TxnHeader } from '../wire/index.ts'
 import { copyStat } from './data-node.ts'
 import { type ChangeOutcome, DataTree } from './data-tree.ts'
@@ -79,7 +79,7 @@ export class ZKDatabase {
     const sessions = Array.from(
       this.sessions,
       ([session, timeOut]) => `${session} ${timeOut}`,
-    ).sort((a, b) => (a < b ? -1 : 1))
+    ).sort(ascending)
     return hexOf(sha1(utf8(`${this.tree.hash()}\n${sessions.join('\n')}`)))
   }
 
@@ -253,7 +253,7 @@ function finished(
 /** Operations before the failure get the code 0. Those after it were not tried. */
 function failedMulti(entries: readonly Txn[], failure: number): TxnResult[] {
   return entries.map((entry, i) => {
-    const err = entry.kind === 'error' ? entry.err : i < failure ? OK : RUNTIMEINCONSISTENCY
-    return finished('error', err, null, NO_CHANGES)
+    if (entry.kind === 'error') return finished('error', entry.err, null, NO_CHANGES)
+    return finished('error', i < failure ? OK : RUNTIMEINCONSISTENCY, null, NO_CHANGES)
   })
 }

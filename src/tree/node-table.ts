@@ -59,6 +59,7 @@ export class NodeTable {
     this.nodes.set(path, node)
     this.count(path, node, 1)
     this.recomputeDigest(path, node)
+
     const owner = node.ephemeralOwner
     if (owner === 0n) return
     const type = ephemeralType(owner)

@@ -1,4 +1,4 @@
-import { fromUtf8, utf8 } from '../kernel/index.ts'
+import { ascending, fromUtf8, utf8 } from '../kernel/index.ts'
 import type { DataNode } from './data-node.ts'
 import { nameOf, parentPath } from './paths.ts'
 
@@ -61,7 +61,7 @@ export class StatsTrack {
   format(): Uint8Array {
     const others = [...this.values]
       .filter(([key]) => key !== 'count' && key !== 'bytes')
-      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .sort(([a], [b]) => ascending(a, b))
     const text = `count=${this.get('count')},bytes=${this.get('bytes')}`
     return utf8(
       others.length === 0
@@ -170,7 +170,8 @@ export class Quotas {
       const used = new StatsTrack(this.tree.getNode(statPath(path))?.data)
       for (const { counted, hard, names } of KINDS) {
         const isHard = limits.get(hard) > -1n
-        const [limit, value] = [limits.get(isHard ? hard : counted), used.get(counted)]
+        const limit = limits.get(isHard ? hard : counted)
+        const value = used.get(counted)
         if (limit > -1n && value > limit)
           yield { path, counted, value, name: names[isHard ? 1 : 0], limit }
       }

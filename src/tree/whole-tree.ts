@@ -1,4 +1,4 @@
-import { hexOf, sha1, toHex, utf8 } from '../kernel/index.ts'
+import { ascending, hexOf, sha1, toHex, utf8 } from '../kernel/index.ts'
 import type { StatPersisted } from '../wire/index.ts'
 import { type AclTable, aclKey } from './acl-table.ts'
 import { DataNode, persistedStat } from './data-node.ts'
@@ -102,8 +102,8 @@ export function hashNodes(nodes: NodesByPath, acls: AclTable, local: string): st
       node.ephemeralOwner,
       node.pzxid,
     ].map(toHex)
-    const data = isQuotaStats(path) ? 'local' : node.data === null ? 'null' : hexOf(node.data)
-    const children = [...(node.children ?? [])].sort(byCodeUnits)
+    const data = isQuotaStats(path) ? 'local' : hexOrNull(node.data)
+    const children = [...(node.children ?? [])].sort(ascending)
     lines.push(
       [
         path,
@@ -117,9 +117,9 @@ export function hashNodes(nodes: NodesByPath, acls: AclTable, local: string): st
       ].join('\n'),
     )
   }
-  return hexOf(sha1(utf8(lines.sort(byCodeUnits).join('\n\n'))))
+  return hexOf(sha1(utf8(lines.sort(ascending).join('\n\n'))))
 }
 
-function byCodeUnits(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
+function hexOrNull(data: Uint8Array | null): string {
+  return data === null ? 'null' : hexOf(data)
 }

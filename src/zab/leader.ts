@@ -37,6 +37,7 @@ export function stepLeader(
   const out: LeaderEffect[] = []
   if (state.over) return out
   state.elapsed = now.elapsed
+
   switch (event.kind) {
     case 'packet': {
       const learner = state.learners.get(event.connection)
@@ -153,12 +154,13 @@ function onInitLimit(state: LeaderState, out: LeaderEffect[]): void {
   )
     return restartInitLimit(state, out)
 
-  const missing = !state.epochDecided
-    ? 'epochs'
-    : !state.historiesChecked
-      ? 'promises of the new epoch'
-      : 'acknowledgements of NEWLEADER'
-  abdicate(state, out, `no quorum of ${missing} within initLimit`)
+  abdicate(state, out, `no quorum of ${awaitedReplies(state)} within initLimit`)
+}
+
+function awaitedReplies(state: LeaderState): string {
+  if (!state.epochDecided) return 'epochs'
+  if (!state.historiesChecked) return 'promises of the new epoch'
+  return 'acknowledgements of NEWLEADER'
 }
 
 /**

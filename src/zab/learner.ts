@@ -45,6 +45,7 @@ export function stepLearner(
   const out: LearnerEffect[] = []
   if (state.stage === 'ABANDONED') return out
   state.elapsed = now.elapsed
+
   switch (event.kind) {
     case 'packet':
       onPacket(state, out, event.packet)
@@ -129,6 +130,7 @@ function onFollow(
   state.lastZxid = event.lastZxid
   state.stage = 'CONNECTING'
   state.lastHeard = state.elapsed
+
   // After a pause, the port has had time to open, so a close is the leader's refusal. A restoring
   // server asks its leader to step down, and must not miss the election that follows.
   state.retriesEarlyClose = !event.pause && !state.settings.isRestoring

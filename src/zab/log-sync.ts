@@ -22,6 +22,7 @@ export function onLogRead(
   const learner = state.learners.get(connection)
   if (learner?.transfer?.kind !== 'log') return
   const { transfer } = learner
+
   for (const txn of txns) {
     // DIFF is right only if the learner's last transaction is part of the leader's history, so the
     // files must begin with that very transaction.
@@ -33,11 +34,13 @@ export function onLogRead(
       const reason = `${formatId(txn.zxid)} does not follow ${formatId(learner.position)}`
       return onLogUnusable(state, out, connection, reason)
     }
+
     if (learner.method === null)
       out.push({ kind: 'send', connection, packet: quorumPacket('DIFF', txn.zxid) })
     learner.method ??= 'DIFF'
     sendCommitted(out, learner, txn)
   }
+
   waitForDrain(state, out, learner)
 }
 

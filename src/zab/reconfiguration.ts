@@ -5,9 +5,8 @@
  * the leader is not a voter in it, the leader names a successor.
  * Source: `Leader.propose`, `Leader.tryToCommit`, `Leader.getDesignatedLeader`.
  */
-import { type Sid, utf8 } from '../kernel/index.ts'
+import { ascending, type Sid, utf8 } from '../kernel/index.ts'
 import {
-  compareTexts,
   type EnsembleConfiguration,
   formatConfiguration,
   type QuorumVerifier,
@@ -141,7 +140,7 @@ function mayStay({ settings }: LeaderState, { verifier, servers }: EnsembleConfi
     members
       .get(myid)
       ?.addresses.map(({ host, quorumPort }) => `${host} ${quorumPort}`)
-      .sort(compareTexts)
+      .sort(ascending)
       .join()
   const former = addressesOf(configuration.servers)
   return verifier.weightOf(myid) > 0 && (former === undefined || former === addressesOf(servers))

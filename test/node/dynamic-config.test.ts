@@ -2,9 +2,9 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
+import { ascending } from '../../src/kernel/index.ts'
 import { DynamicFiles } from '../../src/node/config/dynamic-config.ts'
 import { loadConfiguration } from '../../src/node/index.ts'
-import { compareTexts } from '../../src/quorum/index.ts'
 import { tempFolder } from '../../tools/temp-folder.ts'
 
 const folders: string[] = []
@@ -38,7 +38,7 @@ function folderWith(lines: readonly string[]): {
   return {
     file,
     read: (end) => fs.readFileSync(file + end, 'utf8'),
-    names: () => fs.readdirSync(folder).sort(compareTexts),
+    names: () => fs.readdirSync(folder).sort(ascending),
   }
 }
 

@@ -57,11 +57,14 @@ async function answerAdmin(
 ): Promise<HttpResponse> {
   const { method, url } = request
   if (method === 'TRACE') return { status: 403, type: null, body: '' }
+
   const path = decodePath(url.pathname)
   if (path !== commandUrl && !path.startsWith(`${commandUrl}/`)) return httpError(404, 'Not Found')
   const name = path.slice(commandUrl.length + 1)
+
   const backup = await backups.answer(name, request, authorize)
   if (backup !== null) return backup
+
   if (method !== 'GET' && method !== 'HEAD')
     return httpError(405, `HTTP method ${method} is not supported by this URL`)
   if (name === '') return { status: 200, type: null, body: adminCommandLinks(commandUrl) }
@@ -70,6 +73,7 @@ async function answerAdmin(
     if (error !== null)
       return { status, type: 'application/json', body: failedCommand(name, error) }
   }
+
   const query = new Map<string, string>()
   // If a parameter is repeated, its first value counts.
   for (const [key, value] of url.searchParams) if (!query.has(key)) query.set(key, value)

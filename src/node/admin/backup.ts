@@ -105,6 +105,7 @@ export class BackupCommands {
     if (command === undefined) return null
     const refusal = this.refusalOf(command, request, authorize)
     if (refusal !== null) return json(refusal.status, failedCommand(command, refusal.error))
+
     this.running.add(command)
     try {
       if (command === 'shed_connections') return await this.shed(request.body)
@@ -129,6 +130,7 @@ export class BackupCommands {
   ): { status: number; error: string } | null {
     const wanted = command === 'snapshot' ? 'GET' : 'POST'
     if (request.method !== wanted) return { status: 405, error: `${command} wants ${wanted}` }
+
     const { mode } = this.server.describe()
     if (mode === null || (mode === 'read-only' && command === 'restore'))
       return { status: 503, error: NOT_SERVING }
@@ -138,14 +140,17 @@ export class BackupCommands {
         error: 'An observer gets the backup from the leader: send it to a voting server',
       }
     }
+
     const { snapshotEnabled, restoreEnabled } = this.settings
     const needs = command === 'snapshot' && snapshotEnabled === undefined ? 'readAll' : 'root'
     const { status, error } = authorize(request, needs)
     if (error !== null) return { status, error }
     if (command === 'shed_connections') return null
+
     const isEnabled = command === 'snapshot' ? snapshotEnabled !== false : restoreEnabled
     if (!isEnabled)
       return { status: 503, error: `admin.${command}.enabled is not true: set it in zoo.cfg` }
+
     if (this.running.has(command))
       return { status: 429, error: `${command} is still running: wait until it is done` }
     const last = this.lastRun.get(command)
@@ -157,6 +162,7 @@ export class BackupCommands {
           '(admin.rateLimiterIntervalInMS)',
       }
     }
+
     this.lastRun.set(command, performance.now())
     return null
   }
@@ -174,10 +180,12 @@ export class BackupCommands {
     } finally {
       backup.close()
     }
+
     const { size } = await fs.promises.stat(unfinished)
     const file = path.join(this.folder, `snapshot.${toHex(backup.zxid)}`)
     await promisify(renameFile)(unfinished, file)
     this.log('info', `Backup taken: ${file}, ${size} bytes`)
+
     const headers = {
       last_zxid: `0x${toHex(backup.zxid).padStart(16, '0')}`,
       snapshot_size: String(size),
@@ -194,6 +202,7 @@ export class BackupCommands {
     let text = ''
     for await (const chunk of body)
       if (text.length < MAX_BODY_LENGTH) text += Buffer.from(chunk).toString('latin1')
+
     const percentage = percentageIn(text)
     if (percentage === null) {
       return json(
@@ -204,12 +213,14 @@ export class BackupCommands {
         ),
       )
     }
+
     const clients = this.server
       .describe()
       .connections.filter(({ session }) => session !== null).length
     const count = Math.ceil((clients * percentage) / 100)
     this.administer({ kind: 'shedConnections', count })
     this.log('info', `The AdminServer has disconnected ${count} of ${clients} clients`)
+
     return json(
       200,
       finishedCommand('shed_connections', {
@@ -242,6 +253,7 @@ export class BackupCommands {
     const database = new ZKDatabase()
     const reader = new SnapshotReader(database, 'file', this.server.maxRecordLength)
     const { memory } = this.server.describe()
+
     let refusal: Refused | null = null
     // The upload is read to its end even after a refusal, or the caller would miss the response.
     for await (const chunk of body) {
@@ -252,10 +264,12 @@ export class BackupCommands {
         refusal = new Refused(507, TOO_LARGE)
     }
     if (refusal !== null) throw refusal
+
     const end = reader.finish()
     if (end.kind === 'failed')
       throw new Refused(400, `This is not a whole snapshot: ${end.message}`)
     const zxid = reader.digest?.zxid ?? (await lastZxidIn(database))
+
     const stream: Uint8Array[] = []
     const serializer = new SnapshotSerializer(database, 'stream')
     for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next()) {

@@ -66,8 +66,10 @@ export function serveHttp(
       })
     },
   )
+
   server.maxConnections = MAX_CONNECTIONS
   server.setTimeout(Math.max(0, idleTimeout))
+
   return new Promise((resolve, reject) => {
     server.once('error', reject)
     server.listen({ port, ...(address !== '0.0.0.0' && { host: address }) }, () => {

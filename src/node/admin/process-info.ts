@@ -96,6 +96,7 @@ function describeSystem(): [string, string][] {
     used_heap_size: used,
     heap_size_limit: most,
   } = v8.getHeapStatistics()
+
   return [
     ['host.name', os.hostname()],
     ['java.version', `none: Node.js ${process.version}`],

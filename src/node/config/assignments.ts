@@ -23,6 +23,7 @@ export function readAssignments(
   } catch (error) {
     return `${file} cannot be read: ${(error as Error).message}`
   }
+
   const expand = (value: string) =>
     value
       .replaceAll('\\\n', '')
@@ -32,6 +33,7 @@ export function readAssignments(
     if (name !== undefined) variables[name] = literal ?? expand(quoted ?? unquoted ?? '')
     end += whole.length
   }
+
   if (end === text.length) return null
   // The message does not quote the line, because it may contain a password.
   const line = text.slice(0, end).split('\n').length

@@ -41,6 +41,7 @@ export function readClientAddresses(file: string, properties: SystemProperties):
   const settings = readSettings(lines, properties, errors, ignore)
   const members = readEnsemble(lines, settings, errors, ignore)
   errors.throwIfAny()
+
   let line: QuorumServer | undefined
   try {
     line = lineOfMyid(members, settings, errors) ?? readReconfiguration(settings, errors)?.own

@@ -34,11 +34,13 @@ export async function readClientConfiguration(
   const amended = folder ? withJavaEnv(folder, environment) : environment
   for (const error of javaEnvErrors(amended)) warn(error)
   const properties = propertiesOfEnvironment(amended, 'CLIENT_JVMFLAGS')
+
   const errors = new ConfigErrors(file ?? 'CLIENT_JVMFLAGS')
   const text = file === undefined ? '' : errors.read(file, `${file} is missing`)
   // Java ignores a flag that is not a number, and so does the server.
   if (!(Number(properties.get('jute.maxbuffer')) > 0)) properties.delete('jute.maxbuffer')
   for (const { key, value } of parseProperties(text)) properties.set(key, value)
+
   const isSecure = properties.get('zookeeper.client.secure')?.toLowerCase() === 'true'
   return {
     maxFrameLength: frameLength(properties.get('jute.maxbuffer'), errors),

@@ -25,12 +25,14 @@ export function clientSettings(
   const providers = providerClasses(properties, warn)
   const saslEnabled = providers.includes('SASLAuthenticationProvider')
   const users = saslUsers(settings, properties, errors, warn)
+
   if (settings['readonlymode.enabled'] && !settings.localSessionsEnabled) {
     warn(
       'readonlymode.enabled=true also needs localSessionsEnabled=true: ' +
         'without it, a server without a quorum refuses all new sessions',
     )
   }
+
   const enforced = enforcedAuthSchemes(settings, errors)
   if (enforced.includes('sasl') && !saslEnabled) {
     errors.add(
@@ -45,6 +47,7 @@ export function clientSettings(
         'but java.security.auth.login.config does not name any users',
     )
   }
+
   return {
     maxCnxns: settings.maxCnxns,
     globalOutstandingLimit: settings.globalOutstandingLimit,
@@ -98,6 +101,7 @@ function valuesOf(properties: SystemProperties, name: RegExp): readonly string[]
 function enforcedAuthSchemes(settings: Settings, errors: ConfigErrors): readonly string[] {
   if (settings.sessionRequireClientSASLAuth) return ['sasl']
   if (!settings['enforce.auth.enabled']) return []
+
   const schemes = settings['enforce.auth.schemes'] ?? []
   if (schemes.length === 0) {
     errors.add(
@@ -106,6 +110,7 @@ function enforcedAuthSchemes(settings: Settings, errors: ConfigErrors): readonly
         'add enforce.auth.schemes=digest, for example',
     )
   }
+
   const unknown = schemes.filter((scheme) => !SCHEMES.includes(scheme))
   if (unknown.length > 0) {
     errors.add(

@@ -7,9 +7,8 @@
 import fs from 'node:fs/promises'
 import path from 'node:path'
 import { promisify } from 'node:util'
-import type { Sid } from '../../kernel/index.ts'
+import { ascending, type Sid } from '../../kernel/index.ts'
 import {
-  compareTexts,
   formatPlace,
   parseConfiguration,
   parseProperties,
@@ -142,7 +141,7 @@ function linesOf(configuration: string, withVersion: boolean): string[] {
   return configuration
     .split('\n')
     .filter((line) => withVersion || !line.startsWith('version='))
-    .sort(compareTexts)
+    .sort(ascending)
 }
 
 /**

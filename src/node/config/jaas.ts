@@ -20,6 +20,7 @@ export function saslUsers(
 ): ReadonlyMap<string, string> | null {
   const file = jaasFile(properties)
   if (file === undefined) return null
+
   const sections = readJaas(file, errors)
   const name = settings['sasl.serverconfig']
   const modules = sections.get(name)
@@ -28,6 +29,7 @@ export function saslUsers(
       warn(`${file} has no section ${name}: clients cannot use SASL`)
     return null
   }
+
   const users = usersOf(digestOptions(file, modules, properties, errors))
   const superPassword = settings['SASLAuthenticationProvider.superPassword']
   if (superPassword !== undefined && users.has('super')) users.set('super', superPassword)
@@ -54,6 +56,7 @@ export function quorumLogins(
         `write JVMFLAGS="-D${FILE}=<file>" into java.env beside zoo.cfg`,
     )
   }
+
   const sections = readJaas(file, errors)
   const options = (name: string) => {
     const modules =
@@ -61,8 +64,11 @@ export function quorumLogins(
       errors.fail(`${file} has no section ${name}, which quorum.auth.enableSasl=true needs: add it`)
     return digestOptions(file, modules, properties, errors)
   }
-  const [users, own] = [usersOf(options(contexts.server)), new Map(options(contexts.learner))]
-  const [username, password] = [own.get('username'), own.get('password')]
+
+  const users = usersOf(options(contexts.server))
+  const own = new Map(options(contexts.learner))
+  const username = own.get('username')
+  const password = own.get('password')
   if (username === undefined || password === undefined) {
     return errors.fail(
       `${file}: section ${contexts.learner} needs username="<name>" and password="<password>", ` +
@@ -83,13 +89,16 @@ export function clientLogin(
   const file = jaasFile(properties)
   const isOff = properties.get('zookeeper.sasl.client')?.toLowerCase() === 'false'
   if (file === undefined || isOff) return undefined
+
   const chosen = properties.get('zookeeper.sasl.clientconfig')
   const name = chosen ?? 'Client'
   const modules = readJaas(file, errors).get(name)
   if (modules === undefined)
     return chosen === undefined ? undefined : errors.fail(`${file} has no section ${name}`)
+
   const options = new Map(digestOptions(file, modules, properties, errors))
-  const [username, password] = [options.get('username'), options.get('password')]
+  const username = options.get('username')
+  const password = options.get('password')
   if (username === undefined || password === undefined)
     return errors.fail(`${file}: section ${name} needs username="<name>" and password="<password>"`)
   return { username, password }
@@ -173,11 +182,14 @@ function parseJaas(text: string): ReadonlyMap<string, Modules> | null {
     end += whole.length
   }
   if (end < text.length) return null
+
   const sections = new Map<string, Modules>()
   const next = () => tokens.shift() ?? ''
   while (tokens.length > 0) {
-    const [name, modules] = [next(), [] as { name: string; options: Map<string, string> }[]]
+    const name = next()
+    const modules: Modules[number][] = []
     if (next() !== '{') return null
+
     while (tokens[0] !== '}') {
       const module = { name: next(), options: new Map<string, string>() }
       if (!/^(required|requisite|sufficient|optional)$/i.test(next())) return null
@@ -189,6 +201,7 @@ function parseJaas(text: string): ReadonlyMap<string, Modules> | null {
       next()
       modules.push(module)
     }
+
     next()
     if (next() !== ';') return null
     sections.set(name, modules)

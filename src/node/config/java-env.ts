@@ -33,13 +33,16 @@ export function withJavaEnv(folder: string, environment: Environment): Environme
   if (!FILES.some((name) => fs.existsSync(path.join(folder, name)))) return environment
   const done = environment[FOLDERS] ?? ''
   if (done.split('\n').includes(fs.realpathSync(folder))) return environment
+
   const before = { ...environment, ZOOCFGDIR: path.resolve(folder) }
   const after = runBash(before) ?? readWithoutBash(before)
   const result: Record<string, string | undefined> = { ...environment }
   for (const name of NAMES) if (after[name] || result[name]) result[name] = after[name] ?? ''
+
   // The files of a second folder add to those of the first, and cannot drop a flag or an error.
   for (const name of done === '' ? [] : [FOLDERS, ERRORS, ...FLAGS]) {
-    const [earlier, later = ''] = [environment[name], result[name]]
+    const earlier = environment[name]
+    const later = result[name] ?? ''
     if (earlier && !later.includes(earlier)) result[name] = `${earlier}\n${later}`
   }
   return result
@@ -59,6 +62,7 @@ const SCRIPT = `
 /** Null if there is no bash. On Windows, `bash` may belong to a Linux with other paths. */
 function runBash(environment: Environment): Environment | null {
   if (process.platform === 'win32') return null
+
   const ZOOBINDIR = path.join(packageRoot(), 'bin')
   const script = path.join(ZOOBINDIR, 'zkServer.sh')
   const { stdout, error } = spawnSync('bash', ['--norc', '-c', SCRIPT, script, ...NAMES], {
@@ -66,12 +70,15 @@ function runBash(environment: Environment): Environment | null {
     stdio: ['ignore', 'pipe', 'inherit'],
     encoding: 'utf8',
   })
+
   // A missing program is reported as EACCES if this user cannot search a folder of the PATH.
   const code = (error as NodeJS.ErrnoException | undefined)?.code
   if (code === 'ENOENT' || code === 'EACCES') return null
+
   const values = error === undefined ? stdout.split('\0') : []
   const after = Object.fromEntries(NAMES.map((name, i) => [name, values[i]]))
   if (values.length > NAMES.length && after[FOLDERS]) return after
+
   const folder = environment['ZOOCFGDIR']!
   const cause = error?.message ?? 'look for `exit` or `set -e` in them'
   return {
@@ -84,7 +91,8 @@ function runBash(environment: Environment): Environment | null {
 /** Reads the files in the same order as bash does. */
 function readWithoutBash(environment: Environment): Environment {
   const variables: Record<string, string | undefined> = { ...environment }
-  let [folders, errors] = ['', '']
+  let folders = ''
+  let errors = ''
   for (const name of FILES) {
     const folder = variables['ZOOCFGDIR'] ?? ''
     const file = path.join(folder, name)

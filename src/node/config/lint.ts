@@ -170,7 +170,8 @@ function suggestName(key: string): string | undefined {
 
 /** True if two names differ only in letter case and in one wrong, missing or extra letter. */
 function isTypoOf(typed: string, name: string): boolean {
-  const [a, b] = [typed.toLowerCase(), name.toLowerCase()]
+  const a = typed.toLowerCase()
+  const b = name.toLowerCase()
   let start = 0
   while (start < a.length && a[start] === b[start]) start++
   const rests = [

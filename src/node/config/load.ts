@@ -118,22 +118,27 @@ export function loadConfiguration(
   const amended = withJavaEnv(path.dirname(file), environment)
   // A lost flag could leave the server unprotected.
   if (javaEnvErrors(amended).length > 0) errors.fail(javaEnvErrors(amended).join('\n'))
+
   const warnings: string[] = []
   const warn = (message: string) => void warnings.push(message)
   const aboutHeap = heapWarning(amended, heap().limit)
   if (aboutHeap !== null) warn(aboutHeap)
+
   const lines = parseProperties(text)
   checkValues(lines, errors)
   errors.throwIfAny()
+
   const properties = propertiesOfEnvironment(amended)
   warnAboutBackslashes(text, warn)
   warnAboutProperties(properties, warn)
   if (errors.wasLatin1(file)) warnAboutEncoding(lines, warn)
   warnAboutLines(lines, warn)
+
   const settings = readSettings(lines, properties, errors, warn)
   warnAboutWhitelist(settings['4lw.commands.whitelist'], warn)
   const members = readEnsemble(lines, settings, errors, warn)
   errors.throwIfAny()
+
   const requested = requestedHeap(amended) ?? Number.POSITIVE_INFINITY
   const heapLimit = Math.min(heap().limit, requested * 2 ** 20)
   const interpreted = interpret(settings, members, properties, errors, warn)
@@ -154,6 +159,7 @@ function interpret(
     membership.reconfiguration?.own
   const [minSessionTimeout, maxSessionTimeout] = sessionTimeouts(settings)
   const addresses = clientAddresses(settings, line, errors)
+
   const users = {
     hasSecureClientPort: addresses.secureClientPort !== null,
     memberHosts: [...(members?.servers.values() ?? [])]
@@ -162,6 +168,7 @@ function interpret(
   }
   const readTls = (found: ConfigErrors) => serverTls(settings, users, properties, found)
   const tls = readTls(errors)
+
   const peer: PeerSettings = {
     ...membership,
     tickTime: settings.tickTime,
@@ -180,15 +187,18 @@ function interpret(
     trackedMessages: settings['messageTracker.Enabled'] ? settings['messageTracker.BufferSize'] : 0,
     seed: randomBytes(8).readBigUInt64BE(),
   }
+
   errors.throwIfAny()
   warnAboutEnsemble(peer, settings, warn)
   warnAboutTrust(tls, warn)
+
   const renewal = tlsRenewal(settings, properties, tls, () => {
     const found = new ConfigErrors(errors.file)
     const renewed = readTls(found)
     found.throwIfAny()
     return renewed
   })
+
   return {
     peer,
     settings,
@@ -278,7 +288,8 @@ function adminSettings(settings: Settings): AdminSettings | null {
 
 function prometheusSettings(settings: Settings): PrometheusSettings | null {
   if (settings['metricsProvider.className'] !== PROMETHEUS_PROVIDER) return null
-  const [host, port] = [settings['metricsProvider.httpHost'], settings['metricsProvider.httpPort']]
+  const host = settings['metricsProvider.httpHost']
+  const port = settings['metricsProvider.httpPort']
   return { host, port, exportJvmInfo: settings['metricsProvider.exportJvmInfo'] }
 }
 
@@ -294,6 +305,7 @@ function ensembleOrStandalone(
       errors.add('standaloneEnabled', 'false, but no server line names a participant')
     return null
   }
+
   const voters = members.verifier.votingMembers.size
   if (members.servers.size > 1 || !settings.standaloneEnabled) {
     if (voters === 1 && settings.standaloneEnabled) {
@@ -304,6 +316,7 @@ function ensembleOrStandalone(
       )
       errors.throwAll()
     }
+
     for (const key of ['initLimit', 'syncLimit'] as const) {
       if ((settings[key] ?? 0) <= 0) {
         errors.add(
@@ -314,6 +327,7 @@ function ensembleOrStandalone(
     }
     return members
   }
+
   warn('only one server is specified: running standalone')
   return null
 }
@@ -332,9 +346,11 @@ function readMyid(
       `${file}: myid file is missing: write this server's number into it, one of ${known}`,
     )
   }
+
   const text = readMyidFile(file, errors)
   if (!MYID.test(text))
     errors.fail(`${file}: serverid ${text} is not a number: write one of ${known} into it`)
+
   const myid = BigInt(text)
   if (!ensemble.servers.has(myid) && myid !== former) {
     errors.fail(
@@ -355,6 +371,7 @@ function warnAboutEnsemble(
   warnAboutSharedPorts(ensemble, warn)
   const voters = ensemble.verifier.votingMembers.size
   if (!ensemble.servers.has(myid)) warn(notAMember(myid))
+
   if (voters <= 2) {
     warn('no server failure will be tolerated: at least 3 servers are needed for that')
   } else if (voters % 2 === 0) {
@@ -363,6 +380,7 @@ function warnAboutEnsemble(
         `consider an odd number`,
     )
   }
+
   const type = ensemble.servers.get(myid)?.type
   if (peerType !== undefined && type !== peerType)
     warn(`peerType is ${peerType}, but the server line says ${type}, which counts`)

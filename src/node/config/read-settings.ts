@@ -24,12 +24,14 @@ export function readSettings(
     if (settingOf(key)?.source !== 'file' && !key.startsWith('metricsProvider.'))
       properties.set(`zookeeper.${key}`, value)
   }
+
   const textOf = (name: string, { source }: Setting) => {
     if (source === 'file') return inFile.get(name)
     if (source === 'property') return properties.get(name)
     const bare = name === WITH_OR_WITHOUT_PREFIX ? properties.get(name) : undefined
     return properties.get(`zookeeper.${name}`) ?? bare
   }
+
   const invalid = new Set<string>()
   const settings = parseSettings(KNOWN_SETTINGS, textOf, (name, setting, message) => {
     invalid.add(name)
@@ -39,12 +41,15 @@ export function readSettings(
     else if (setting.source === 'file' || inFile.has(name)) errors.add(name, message)
     else errors.add(name, `-Dzookeeper.${given}: ${message}`)
   })
+
   for (const [name, setting] of Object.entries<Setting>(KNOWN_SETTINGS)) {
-    const [given, used] = [Number(textOf(name, setting)), settings[name as keyof Settings]]
+    const given = Number(textOf(name, setting))
+    const used = settings[name as keyof Settings]
     // A negative number is a common way to turn something off, and is not worth a warning.
     if (typeof used === 'number' && used > Math.max(0, given) && !invalid.has(name))
       warn(`${name}=${given} is too small: using ${used}`)
   }
+
   if (errors.isEmpty) checkCombinations(settings, errors)
   if (errors.isEmpty) return settings
   checkNames(lines, errors)

@@ -33,6 +33,7 @@ export function readEnsemble(
   const here = lines.filter(({ key }) => isEnsembleLine(key))
   if (settings.dynamicConfigFile === undefined)
     return buildEnsemble(errors.file, here, 0n, settings, errors)
+
   for (const { key, line } of here) {
     errors.addAt(
       errors.file,
@@ -41,6 +42,7 @@ export function readEnsemble(
         `move it to ${settings.dynamicConfigFile}`,
     )
   }
+
   const file = settings.dynamicConfigFile
   const dynamic = parseProperties(
     errors.read(file, `${file}: the dynamic configuration file is missing`),
@@ -51,6 +53,7 @@ export function readEnsemble(
         `stop it now, and copy the file from another server`,
     )
   }
+
   for (const { key, line } of dynamic) {
     if (key === 'version') {
       errors.addAt(
@@ -67,6 +70,7 @@ export function readEnsemble(
       )
     }
   }
+
   return buildEnsemble(file, dynamic, versionOf(file), settings, errors)
 }
 
@@ -126,6 +130,7 @@ function buildEnsemble(
   const weights = new Map<Sid, number>()
   const numbered = new Map<Sid, Property>()
   let hasErrors = false
+
   for (const property of lines) {
     const { key, value, line } = property
     try {
@@ -142,6 +147,7 @@ function buildEnsemble(
     }
   }
   if (hasErrors || (servers.size === 0 && groups.size === 0 && weights.size === 0)) return null
+
   try {
     return configurationOf(servers.values(), { version, groups, weights })
   } catch (error) {

@@ -1,5 +1,6 @@
 /** The types of the table of settings, and its parser. */
 import * as z from 'zod'
+import { listOf } from '../../kernel/index.ts'
 
 /** The type of a setting: how its text is parsed, and how the manual describes it. */
 export class ValueType<T> {
@@ -84,8 +85,8 @@ export function atLeast(least: number, type = integer): ValueType<number> {
 
 /** One of these lower-case words, in any letter case. */
 export function oneOf<const Word extends string>(...words: [Word, ...Word[]]): ValueType<Word> {
-  const choices = new Intl.ListFormat('en-GB', { type: 'disjunction' })
-  const error = `choose ${choices.format(words.map((word) => `'${word}'`))}`
+  const choices = words.map((word) => `'${word}'`)
+  const error = `choose ${listOf(choices, 'or')}`
   const label = words.map((word) => `\`${word}\``).join(', ')
   return new ValueType(label, z.string().toLowerCase().pipe(z.enum(words, error)))
 }

@@ -36,6 +36,7 @@ export function serverTls(
   const unified = settings['client.portUnification']
   const ports = new Map<Port, PortTls>()
   let dial: tls.ConnectionOptions | null = null
+
   try {
     if (hasSecureClientPort || unified) {
       const ssl = sslSettings(properties, 'ssl.')
@@ -44,6 +45,7 @@ export function serverTls(
       if (hasSecureClientPort) ports.set('secureClient', { ...clients, plainToo: false })
       if (unified) ports.set('client', { ...clients, plainToo: true })
     }
+
     if (settings.sslQuorum || settings.portUnification) {
       const ssl = sslSettings(properties, 'ssl.quorum.')
       const context = contextOptions(ssl)
@@ -160,6 +162,7 @@ function versionsAndCiphers(ssl: SslSettings): tls.SecureContextOptions {
         `${named.join(', ')} is not supported: choose from ${VERSIONS.join(', ')}`,
     )
   }
+
   const available = tls.getCiphers()
   const suites = ciphersuites?.map(opensslName).filter((n) => available.includes(n.toLowerCase()))
   // Without a suite for TLS 1.3 in the list, Node would use its default suites for that version.

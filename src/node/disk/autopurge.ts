@@ -110,6 +110,7 @@ function summary(files: readonly DiskFile[], deleted: ReadonlySet<string>): stri
   const warned = left.filter(
     ({ name }) => parseCopiedFile(name)?.mustKeep || name.includes('/discarded-'),
   )
+
   const kept = [amount(snapshotFiles(left), 'snapshot'), amount(logFiles(left), 'log')]
   if (routine.length > 0) kept.push(`${amount(routine, 'file')} of recently given-up history`)
   if (warned.length > 0) {

@@ -83,10 +83,12 @@ export class DirectWriter {
     const start = roundDown(position)
     const end = position + bytes.length
     const length = Math.min(roundDown(end + zeros + BLOCK - 1), limitOf(position, room)) - start
+
     if (this.end !== position) this.readLastBlock(start, position - start)
     this.end = null
     memory.set(bytes, position - start)
     memory.fill(0, end - start, length)
+
     fs.write(this.fd, memory, 0, length, start, (error, written) => {
       if (error !== null) return settle(REFUSALS.includes(error.code ?? '') ? 'refused' : error)
       if (written < length) return settle('refused')

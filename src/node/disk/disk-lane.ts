@@ -5,7 +5,7 @@
  */
 import fs from 'node:fs'
 import path from 'node:path'
-import { unreachable } from '../../kernel/index.ts'
+import { ascending, unreachable } from '../../kernel/index.ts'
 import {
   type DiskFile,
   type DiskOperation,
@@ -204,7 +204,7 @@ async function filesIn(
     const size = await sizeOf(path.join(folder, name))
     if (size !== null) files.push({ name: `${kind}/${name}`, size })
   }
-  return files.sort((a, b) => (a.name < b.name ? -1 : 1))
+  return files.sort((a, b) => ascending(a.name, b.name))
 }
 
 /** The names of the files that make up the database. */

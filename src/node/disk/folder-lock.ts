@@ -25,6 +25,7 @@ export class FolderInUse extends Error {
 export async function lockFolder(folder: string): Promise<() => void> {
   const { dev, ino } = fs.statSync(folder, { bigint: true })
   const address = socketAddress(`zookeeper-from-scratch-${dev}-${ino}`)
+
   let lock = await listenAt(address)
   if (lock === null && !address.startsWith('\0') && !(await isListening(address))) {
     // On macOS, the name is a file, which a killed process leaves behind.
@@ -36,6 +37,7 @@ export async function lockFolder(folder: string): Promise<() => void> {
       `${folder} is in use by another server: stop that one, or give this one a dataDir of its own`,
     )
   }
+
   // If the folder is deleted, a new folder could get its inode number and seem locked. An open
   // descriptor keeps the number taken. Windows does not reuse the numbers.
   let fd = process.platform === 'win32' ? null : fs.openSync(folder, 'r')

@@ -29,11 +29,14 @@ function decompressBlock(block: Buffer): Uint8Array {
     length += (byte & 0x7f) * 2 ** shift
     if (byte < 0x80) break
   }
+
   const out = Buffer.alloc(length)
   let end = 0
   while (at < block.length) {
     const tag = block.readUInt8(at++)
-    const [kind, size] = [tag & 3, tag >> 2]
+    const kind = tag & 3
+    const size = tag >> 2
+
     if (kind === 0) {
       const extra = Math.max(0, size - 59)
       const count = 1 + (extra === 0 ? size : block.readUIntLE(at, extra))
@@ -51,6 +54,7 @@ function decompressBlock(block: Buffer): Uint8Array {
       for (let i = 0; i < count; i++, end++) out[end] = out[end - offset]!
     }
   }
+
   if (end !== length) throw new Error(`a block has ${end} bytes instead of ${length}`)
   return out
 }

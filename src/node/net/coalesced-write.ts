@@ -25,12 +25,14 @@ export function writeCoalesced(
   if (length > COPY_LIMIT) return writeEach(socket, chunks)
   // These bytes will have to wait, and must not keep all of the shared memory alive meanwhile.
   if (socket.writableLength > 0) return void socket.write(Buffer.concat(chunks, length))
+
   if (length > memory.length) memory = Buffer.allocUnsafeSlow(COPY_LIMIT)
   let at = 0
   for (const chunk of chunks) {
     memory.set(chunk, at)
     at += chunk.length
   }
+
   writeDirectly(socket, memory.subarray(0, length))
   // The socket still needs the bytes, so this part of the memory is never used again.
   if (socket.writableLength > 0) memory = memory.subarray(length)

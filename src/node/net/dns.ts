@@ -33,10 +33,12 @@ export class Resolver {
       waiting.delete(finish)
       callback(error, address, family)
     }
+
     const last = this.lastResults.get(key)
     const timer = last && setTimeout(finish, STALE_AFTER, last)
     waiting.add(finish)
     if (this.waiting.has(key)) return
+
     this.waiting.set(key, waiting)
     dns.lookup(host, options, (error, address, family) => {
       const result = { error, address, family }

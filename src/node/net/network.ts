@@ -75,6 +75,7 @@ export class Network {
     const server = net.createServer(options, (socket) =>
       acceptor === null ? this.onPlain(port, socket) : acceptor.admit(socket),
     )
+
     // Only for plain client ports: a TLS handshake and a server's login need the stream.
     if (clients && acceptor === null)
       server.once('listening', () => shareReadBuffer(server, options))
@@ -82,6 +83,7 @@ export class Network {
       'error',
       (error) => server.listening && this.log('warn', `${port} port: ${error.message}`),
     )
+
     const retries = clients ? 0 : electionPortBindRetry || Number.POSITIVE_INFINITY
     const where = { host, number, backlog: clients ? this.clientBacklog : -1, retries }
     const listeners = this.listeners.get(port) ?? new Set()
@@ -94,6 +96,7 @@ export class Network {
         if (warning !== null) this.log('warn', warning)
         return this.deliver({ kind: 'listening', port })
       }
+
       listeners.delete(listener)
       if (listeners.size > 0)
         return this.log('warn', `${port} port: ${failure}: going on with the other addresses`)
@@ -222,6 +225,7 @@ export class Network {
   private createTlsAcceptor(port: Port): TlsAcceptor | null {
     const settings = this.tls.ports.get(port)
     if (settings === undefined) return null
+
     // A refused server retries all the time, so it is logged once. Every client is logged, because
     // many may share one address.
     const warnings = isClient(port) ? null : new WarnOnce(this.log)
@@ -238,6 +242,7 @@ export class Network {
         else warnings.warn(address, message)
       },
     )
+
     this.tlsAcceptors.set(acceptor, port)
     return acceptor
   }
@@ -304,6 +309,7 @@ export class Network {
     const isCut = this.partitioned && !isClient(port)
     if (remoteAddress === undefined || remotePort === undefined || isCut)
       return void socket.destroy()
+
     const id = ++this.lastAccepted
     const connection = this.adopt(id, socket, isClient(port))
     const who = {

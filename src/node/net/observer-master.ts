@@ -20,10 +20,12 @@ export function serveObservers(port: number, describe: () => ServerView, log: Lo
     for (const socket of open?.sockets ?? []) socket.destroy()
     open = null
   }
+
   const look = () => {
     const view = describe()
     if (view.mode !== 'follower') return close()
     if (open !== null) return
+
     const sockets = new Set<net.Socket>()
     const server = net.createServer((observer) => forward(observer, describe(), sockets))
     server.on('error', (error) => {
@@ -32,11 +34,13 @@ export function serveObservers(port: number, describe: () => ServerView, log: Lo
       lastFailure = error.message
       if (open?.server === server) open = null
     })
+
     const { ensemble, myid, quorumListenOnAllIPs } = view.settings
     const host = quorumListenOnAllIPs ? undefined : ensemble?.servers.get(myid)?.addresses[0]?.host
     server.listen({ port, ...(host !== undefined && { host }) })
     open = { server, sockets }
   }
+
   const timer = setInterval(look, POLL_INTERVAL)
   return () => {
     clearInterval(timer)
@@ -53,12 +57,14 @@ function forward(
   const addresses =
     (leader === null ? undefined : settings.ensemble?.servers.get(leader)?.addresses) ?? []
   if (addresses.length === 0) return void observer.destroy()
+
   sockets.add(observer)
   observer.on('error', () => observer.destroy())
   observer.once('close', () => {
     sockets.delete(observer)
     attempt.end()
   })
+
   const targets = addresses.map(({ host, quorumPort }) => ({ host, port: quorumPort }))
   const attempt = new Dial(targets, settings.tickTime * settings.syncLimit, {
     dial: (address) => net.connect({ ...address, noDelay: true }),

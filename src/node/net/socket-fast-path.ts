@@ -49,6 +49,7 @@ function socketOn(handle: unknown): net.Socket {
     return true
   }
   const onread = { buffer: landing, callback }
+
   // Node copies the options and sets the last four to these values. If it has to add them, each
   // copy gets a hidden class of its own.
   const options = {

@@ -104,6 +104,7 @@ pki.oids['2.16.840.1.113894.746875.1.1'] = TRUSTED
 function readPkcs12(bytes: Buffer, password: string): Store {
   const bags = decryptPkcs12(bytes, password).safeContents.flatMap(({ safeBags }) => safeBags)
   const isCertificate = ({ type }: forge.pkcs12.Bag) => type === pki.oids['certBag']
+
   // Forge decodes only RSA. It returns other keys and certificates as ASN.1.
   const keys = bags
     .filter((bag) => !isCertificate(bag))
@@ -112,10 +113,12 @@ function readPkcs12(bytes: Buffer, password: string): Store {
         ? createPrivateKey(pki.privateKeyToPem(bag.key))
         : createPrivateKey({ key: derOf(bag.asn1), format: 'der', type: 'pkcs8' }),
     )
+
   const entries = bags.filter(isCertificate).map((bag) => ({
     certificate: new X509Certificate(derOf(bag.cert ? encodeCertificate(bag.cert) : bag.asn1)),
     isMarked: TRUSTED in bag.attributes,
   }))
+
   // The authorities in the chain of a key are not trusted, unless they have entries of their own.
   const trusted = entries.filter(
     ({ certificate, isMarked }) =>

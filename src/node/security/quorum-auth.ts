@@ -64,6 +64,7 @@ export async function admitServer(
     const user = (await isLogin(reader)) ? await checkLogin(socket, reader, users) : null
     if (user === null && isRequired)
       throw new Error('it does not log in, and quorum.auth.serverRequireSasl=true demands it')
+
     return {
       sid: sidIn(introduction),
       isAccepted: true,
@@ -99,11 +100,14 @@ export async function logInAtServer(
 ): Promise<Uint8Array> {
   if (login === null) throw new Error('there is no user to log in as')
   const { username, password } = login
+
   const reader = new SocketReader(socket, timeout)
   try {
     socket.write(Buffer.concat([introduction, encodeQuorumAuth('IN_PROGRESS', EMPTY)]))
     const given = directives((await readPacket(reader)).token)
-    const [realm = '', nonce = ''] = [given?.get('realm'), given?.get('nonce')]
+    const realm = given?.get('realm') ?? ''
+    const nonce = given?.get('nonce') ?? ''
+
     const cnonce = randomBytes(16).toString('hex')
     const exchange = {
       user: username,
@@ -115,6 +119,7 @@ export async function logInAtServer(
       authzid: undefined,
     }
     socket.write(encodeQuorumAuth('IN_PROGRESS', proofToken(exchange)))
+
     const { status, token } = await readPacket(reader)
     if (status === QUORUM_AUTH_STATUS.ERROR) {
       throw new Error(

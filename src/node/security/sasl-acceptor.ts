@@ -27,12 +27,14 @@ export class SaslAcceptor {
       this.auth,
     )
     if (!this.waiting.delete(socket)) return
+
     const from = `${port} port: ${sid === null ? 'the server' : `server ${sid}`} at ${address}`
     if (!isAccepted) {
       this.log(from, 'warn', `${from} has not logged in and is disconnected: ${failure}`)
       socket.destroySoon()
       return
     }
+
     if (user !== null) this.log(from, 'info', `${from} has logged in as ${user}`)
     if (failure !== null) {
       this.log(

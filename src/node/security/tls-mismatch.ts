@@ -51,10 +51,12 @@ export class TlsMismatchDetector {
   onLost(socket: net.Socket, isSecure: boolean): void {
     const silent = this.silent.get(socket)
     if (silent === undefined) return
+
     const ends = this.ends.get(silent.address) ?? new Map<string, number>()
     const count = (ends.get(silent.where) ?? 0) + 1
     this.ends.set(silent.address, ends.set(silent.where, count))
     if (count < WARN_AFTER) return
+
     const guess = isSecure
       ? 'it may not accept the certificate of this server'
       : 'it may want TLS, which this server uses with sslQuorum=true'

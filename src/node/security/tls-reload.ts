@@ -36,6 +36,7 @@ export function tlsRenewal(
     .flatMap((prefix) => [`${prefix}keyStore.location`, `${prefix}trustStore.location`])
     .flatMap((name) => properties.get(name) || [])
   if (files.length === 0 || before.ports.size === 0) return null
+
   const isRenewed = (port: Port) =>
     port === 'client' || port === 'secureClient' ? forClients : forServers
   return {

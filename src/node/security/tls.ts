@@ -61,11 +61,13 @@ export class TlsAcceptor {
     this.settings = settings
     this.enter = enter
     this.refuse = refuse
+
     // This server does not listen: `admit` passes connections to it. We check certificates after
     // the handshake, so that the log can name the address and the reason.
     const { options, handshakeTimeout } = settings
     this.handshakes = tls.createServer({ ...options, rejectUnauthorized: false, handshakeTimeout })
     allowPartialTrustChain(this.handshakes, options)
+
     this.handshakes.on('secureConnection', (socket) => void this.onSecure(socket))
     this.handshakes.on('tlsClientError', (error, socket) => {
       this.fail(endOf(socket), reasonOf(error))
@@ -83,6 +85,7 @@ export class TlsAcceptor {
       socket.destroy()
       return
     }
+
     const end = endOf(socket)
     this.waiting.set(end, socket)
     socket.once('close', () => this.forget(end, socket))
@@ -131,6 +134,7 @@ export class TlsAcceptor {
     const { verifyAddress, memberHosts = [] } = this.settings
     const end = endOf(socket)
     const address = plainAddress(socket.remoteAddress ?? '')
+
     // Without a certificate, this is an empty object.
     const certificate = socket.getPeerCertificate()
     const isShown = certificate?.raw !== undefined
@@ -140,6 +144,7 @@ export class TlsAcceptor {
       reason = await verifyHostname(certificate, address, memberHosts)
       if (socket.destroyed || !this.waiting.has(end)) return
     }
+
     if (reason !== null) {
       this.fail(end, reason)
       socket.destroy()

@@ -35,7 +35,8 @@ export class Replacements {
 
   readonly replace = (owner: object, key: string, replacement: Replacement): void => {
     const apply = (real: () => unknown, self: unknown, args: unknown[]) => {
-      const [context, original] = [this.current(), () => Reflect.apply(real, self, args)]
+      const context = this.current()
+      const original = () => Reflect.apply(real, self, args)
       return context === undefined ? original() : replacement(context, args, original, self)
     }
     this.set(owner, key, new Proxy(Reflect.get(owner, key), { apply }))

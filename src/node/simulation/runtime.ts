@@ -140,6 +140,7 @@ class NodeRuntime implements Runtime {
       if (this.microtasksLeft <= 0) stall(resource)
       return
     }
+
     if (type === 'Timeout') {
       this.timers.add(resource as NodeJS.Timeout)
       return simulateTimer(resource as NodeJS.Timeout, context)
@@ -148,6 +149,7 @@ class NodeRuntime implements Runtime {
       this.immediates.push(resource as NodeJS.Immediate)
       return
     }
+
     const refuse = (what: string, site?: Error) => {
       users++
       lateCallbacks.register(resource, null)
@@ -155,6 +157,7 @@ class NodeRuntime implements Runtime {
     }
     const [, what] = REAL_IO.find(([pattern]) => pattern.test(type)) ?? []
     if (what !== undefined) return refuse(what)
+
     if (!/^ZLIB$|REQUEST$/.test(type)) return
     // The synchronous functions of zlib and crypto have the same resources, but no callback.
     const site = callSite()

@@ -36,8 +36,9 @@ export function refusalOf(
 
   if (sessionId === 0n && service.sessionCount >= memoryBudget(heapLimit).sessions)
     return `the heap has no room for more than ${service.sessionCount} sessions`
-  const kind =
-    sessionId !== 0n ? 'renewedSession' : localSessionsEnabled ? 'localSession' : 'globalSession'
+
+  const kindIfNew = localSessionsEnabled ? 'localSession' : 'globalSession'
+  const kind = sessionId === 0n ? kindIfNew : 'renewedSession'
   return throttle.admits(kind, now.elapsed) ? null : 'too many clients come at once'
 }
 

@@ -22,6 +22,7 @@ import {
   SetACLRequest,
   SetDataRequest,
   Stat,
+  ZNODE_WRITES,
 } from '../../wire/index.ts'
 
 /** The fields of an audit line that depend on the operation. */
@@ -38,7 +39,7 @@ const MODES: ReadonlyMap<number, string> = new Map(
 
 /** Returns the audit lines for a request and its encoded reply. A read has none. */
 export function auditLines(request: Request, reply: Uint8Array): readonly string[] {
-  if (!AUDITED.has(request.type)) return []
+  if (!ZNODE_WRITES.has(request.type)) return []
   try {
     return linesOf(request, reply)
   } catch (error) {
@@ -53,6 +54,7 @@ function linesOf(request: Request, reply: Uint8Array): readonly string[] {
   const answer = new JuteReader(reply.subarray(4))
   const hasFailed = ReplyHeader.read(answer).err !== 0
   const result = hasFailed ? 'failure' : 'success'
+
   if (type !== OpCode.multi) {
     return [
       lineOf(
@@ -62,22 +64,11 @@ function linesOf(request: Request, reply: Uint8Array): readonly string[] {
       ),
     ]
   }
+
   const operations = hasFailed ? null : operationsOfMulti(new JuteReader(payload), answer)
   if (operations === null) return [lineOf(request, { operation: 'multiOperation' }, 'failure')]
   return operations.map((operation) => lineOf(request, operation, 'success'))
 }
-
-const AUDITED: ReadonlySet<number> = new Set([
-  OpCode.create,
-  OpCode.create2,
-  OpCode.createContainer,
-  OpCode.createTTL,
-  OpCode.delete,
-  OpCode.setData,
-  OpCode.setACL,
-  OpCode.multi,
-  OpCode.reconfig,
-])
 
 /** The offset of `type` in an encoded transaction: after clientId, cxid, zxid and time. */
 const TYPE_OFFSET = 28
@@ -86,11 +77,10 @@ const TYPE_OFFSET = 28
 export function endedEphemerals(user: string, bytes: Uint8Array): readonly string[] {
   if (new DataView(bytes.buffer, bytes.byteOffset).getInt32(TYPE_OFFSET) !== OpCode.closeSession)
     return []
+
   const { header, txn } = decodeTransaction(bytes)
-  const [session, operation] = [
-    formatId(header.clientId),
-    'ephemeralZNodeDeletionOnSessionCloseOrExpire',
-  ]
+  const session = formatId(header.clientId)
+  const operation = 'ephemeralZNodeDeletionOnSessionCloseOrExpire'
   const paths = txn.kind === 'closeSession' ? (txn.paths2Delete ?? []) : []
   return paths.map((znode) => joined({ session, user, operation, znode, result: 'success' }))
 }

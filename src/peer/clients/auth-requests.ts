@@ -46,12 +46,14 @@ export function onAuth(
     if (isSkipped) metrics.ensembleAuthSkipped.add()
     else metrics.ensembleAuthSucceeded.add()
   }
+
   const refuse = (ends: string, warning: string | null) => ({
     reply: replyFrame(xid, 0n, KeeperErrorCode.AUTHFAILED),
     ends,
     warning,
   })
   if (proved === null) return refuse(`authentication failed for scheme ${scheme}`, null)
+
   const ids = withIdentities(cnxn.authInfo, proved)
   const length = ids.reduce((sum, { id }) => sum + (id?.length ?? 0), 0)
   if (ids.length > MAX_IDENTITIES || length > MAX_IDENTITY_LENGTH) {
@@ -59,6 +61,7 @@ export function onAuth(
     const client = `${cnxn.remoteAddress}:${cnxn.remotePort}`
     return refuse('too many identities', `Closing client ${client}: the limit is ${limit}`)
   }
+
   cnxn.authInfo = ids
   return { reply: replyFrame(xid, 0n, 0), ends: null, warning: null }
 }
@@ -93,9 +96,11 @@ export function onSasl(
 ): AuthAnswer {
   const { token } = decode(SaslToken, payload)
   if (token === null) throw new JuteError('a SASL token is missing')
+
   const { saslUsers, allowSaslFailedClients, enforcedAuthSchemes } = settings
   if (saslUsers === null)
     return { reply: replyFrame(xid, 0n, 0, SaslToken, { token: null }), ends: null, warning: null }
+
   cnxn.sasl ??= new DigestMd5(newNonce(), saslUsers)
   const outcome = cnxn.sasl.evaluate(token)
   if ('token' in outcome) {
@@ -107,16 +112,15 @@ export function onSasl(
       warning: null,
     }
   }
+
   const failure = escapeControls(outcome.failure)
   const isRequired = enforcedAuthSchemes.includes('sasl')
   const tolerated = allowSaslFailedClients && !isRequired
-  const error = tolerated
-    ? 0
-    : isRequired
-      ? KeeperErrorCode.SESSIONCLOSEDREQUIRESASLAUTH
-      : KeeperErrorCode.AUTHFAILED
+  const error = isRequired
+    ? KeeperErrorCode.SESSIONCLOSEDREQUIRESASLAUTH
+    : KeeperErrorCode.AUTHFAILED
   return {
-    reply: replyFrame(xid, 0n, error, SaslToken, { token: null }),
+    reply: replyFrame(xid, 0n, tolerated ? 0 : error, SaslToken, { token: null }),
     ends: tolerated ? null : `SASL authentication failed: ${failure}`,
     warning:
       `Client ${cnxn.remoteAddress}:${cnxn.remotePort} failed to SASL authenticate: ` +
@@ -133,9 +137,8 @@ export function demandAuthentication(
   xid: number,
   { enforcedAuthSchemes }: ClientSettings,
 ): AuthAnswer {
-  const [shown, demanded] = [cnxn.authInfo.map(({ scheme }) => scheme), enforcedAuthSchemes].map(
-    (schemes) => schemes.join(', '),
-  )
+  const shown = cnxn.authInfo.map(({ scheme }) => scheme).join(', ')
+  const demanded = enforcedAuthSchemes.join(', ')
   return {
     reply: replyFrame(xid, 0n, KeeperErrorCode.SESSIONCLOSEDREQUIRESASLAUTH),
     ends: 'the client has not authenticated as the settings demand',

@@ -26,6 +26,7 @@ export function prove(
       ? null
       : certifiedIds(shown.subject, settings)
   }
+
   if (scheme !== 'digest' || !settings.digestEnabled || auth === null) return null
   const id = digestId(auth, settings.digestAlgorithm)
   return id === settings.superDigest

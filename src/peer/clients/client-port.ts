@@ -150,6 +150,7 @@ export class ClientPort implements Identities {
       this.out.push({ kind: 'close', connection: id, reason: 'too many connections' })
       return
     }
+
     const authInfo = initialIds(remoteAddress, subject, this.settings)
     this.connections.set(
       id,
@@ -284,6 +285,7 @@ export class ClientPort implements Identities {
   sessionReady(id: ConnectionId, valid: boolean, now: Now): void {
     const cnxn = this.connections.get(id)
     if (cnxn === undefined || cnxn.state !== 'connecting') return
+
     const response = {
       protocolVersion: 0,
       timeOut: valid ? cnxn.sessionTimeout : 0,
@@ -293,6 +295,7 @@ export class ClientPort implements Identities {
     }
     this.send(id, framed(encode(ConnectResponse, response)))
     if (!valid) return this.close(id, `session ${formatId(cnxn.sessionId)} is not valid`)
+
     cnxn.state = 'established'
     this.bySession.set(cnxn.sessionId, cnxn)
     this.resume(cnxn, now)
@@ -459,6 +462,7 @@ export class ClientPort implements Identities {
     const request = decode(ConnectRequest, frame)
     this.countReceived(cnxn)
     this.service.metrics.connectionRequests.add()
+
     const refusal = refusalOf(request, this.service, this.connectionThrottle, this.settings, now)
     if (refusal !== null) {
       if (this.service.serving) {
@@ -467,6 +471,7 @@ export class ClientPort implements Identities {
       }
       return this.close(cnxn.id, refusal)
     }
+
     cnxn.state = 'connecting'
     cnxn.lastZxidSeen = request.lastZxidSeen
     cnxn.knowsReadOnly = request.readOnly !== undefined
@@ -475,6 +480,7 @@ export class ClientPort implements Identities {
       this.settings.minSessionTimeout,
       this.settings.maxSessionTimeout,
     )
+
     if (request.sessionId === 0n) this.openSession(cnxn, now)
     else this.reopenSession(cnxn, request.sessionId, request.passwd, now)
   }
@@ -511,6 +517,7 @@ export class ClientPort implements Identities {
     const { xid, type } = RequestHeader.read(new JuteReader(frame))
     this.countReceived(cnxn)
     this.service.touch(cnxn.sessionId, cnxn.sessionTimeout, now)
+
     const payload = frame.subarray(8)
     if (type === OpCode.auth) {
       return this.authenticated(
@@ -528,6 +535,7 @@ export class ClientPort implements Identities {
     }
     if (!maySend(cnxn.authInfo, this.settings))
       return this.authenticated(cnxn, type, demandAuthentication(cnxn, xid, this.settings))
+
     const request = newRequest(
       cnxn.sessionId,
       xid,
@@ -540,6 +548,7 @@ export class ClientPort implements Identities {
     if (NOT_FOR_CLIENTS.has(type)) request.error = KeeperErrorCode.UNIMPLEMENTED
     else if (this.settings.eagerAclCheck && !this.service.permits(request))
       request.error = KeeperErrorCode.NOAUTH
+
     this.load.begin(cnxn, type, payload.length)
     this.throttle.take(cnxn, request, now)
     if (this.mustWait(cnxn)) this.pause(cnxn)

@@ -63,13 +63,15 @@ export class DigestMd5 {
   private verify(token: Uint8Array): SaslOutcome {
     const given = token.length > LONGEST_TOKEN ? null : directives(token)
     if (given === null) return { failure: 'the response is not a list of directives' }
-    const [cnonce, uri, response] = ['cnonce', 'digest-uri', 'response'].map((name) =>
-      given.get(name),
-    )
+
+    const cnonce = given.get('cnonce')
+    const uri = given.get('digest-uri')
+    const response = given.get('response')
     const text = (value = '') =>
       given.get('charset') === 'utf-8' ? fromUtf8(rawBytes(value)) : value
     const user = text(given.get('username'))
     const password = this.users.get(user)
+
     if (text(given.get('realm')) !== this.service.realm) return { failure: 'the realm is not ours' }
     if (given.get('nonce') !== this.nonce)
       return { failure: 'the nonce is not the one that was sent' }
@@ -79,6 +81,7 @@ export class DigestMd5 {
     if (cnonce === undefined || uri?.toLowerCase() !== this.service.uri || response === undefined)
       return { failure: 'the answer is not complete' }
     if (password === undefined) return { failure: `user ${user} is not known` }
+
     const exchange = {
       user,
       realm: this.service.realm,

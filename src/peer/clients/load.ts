@@ -57,6 +57,7 @@ export class Load {
       this.largeBytes = bytes
       connection.largeBytes += length
     }
+
     this.requests++
     connection.outstanding++
     this.requestBytes += length

@@ -98,6 +98,7 @@ export class RequestThrottle {
 
   private admit({ cnxn, request }: Waiting, now: Now): void {
     if (this.dropped.has(cnxn)) return
+
     const waited = now.elapsed - request.createTime
     const isStale = this.isStale(cnxn, request, waited)
     if (isStale) this.metrics.staleRequests.add()
@@ -106,6 +107,7 @@ export class RequestThrottle {
       this.dropped.add(cnxn)
       return this.port.close(cnxn.id, `a request has waited for ${waited} ms and is stale`)
     }
+
     this.metrics.throttleQueueTime.add(waited)
     const { throttledOpWaitTime } = this.settings
     if (
@@ -116,6 +118,7 @@ export class RequestThrottle {
       this.metrics.throttledOps.add()
       request.error = KeeperErrorCode.THROTTLEDOP
     }
+
     this.sink.submit(request, now)
   }
 

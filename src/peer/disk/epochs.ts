@@ -19,6 +19,7 @@ export function epochsOf({
   const last = lastZxid < 0n ? 0n : epochOf(lastZxid)
   let current = currentEpoch ?? last
   const accepted = acceptedEpoch ?? last
+
   if (last > current) {
     const raised = currentEpochTmp === last || accepted >= last
     if (!raised) {
@@ -29,6 +30,7 @@ export function epochsOf({
     }
     current = last
   }
+
   if (accepted < current) {
     return refusal(
       `The accepted epoch, ${formatId(accepted)} is less than the current epoch, ` +

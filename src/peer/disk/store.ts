@@ -144,6 +144,7 @@ export class Store {
     this.listener = listener
     this.out = out
     this.metrics = metrics
+
     this.log = newTxnLog(0n, settings)
     this.ranges = new LogRanges(listener, {
       begin: () => this.tokens.renumber('range'),
@@ -255,6 +256,7 @@ export class Store {
   private writeSnapshot(formerPrefix: string | null, now: Now): void {
     const job = formerPrefix === null ? 'snapshot' : 'install'
     this.onLog(txnLog.step(this.log, { kind: 'roll' }, now), now)
+
     this.tokens.renumber('snapshot')
     const machine = newSnapshotWriter(
       this.database,
@@ -266,6 +268,7 @@ export class Store {
       machine,
       since: now.elapsed,
     })
+
     this.schedule.begun()
     this.stepSnapshot(machine, { kind: 'start' }, now)
   }
@@ -378,6 +381,7 @@ export class Store {
     const event = { kind: 'disk', token: local, result } as const
     if (result.kind === 'failed' && task !== 'recovery' && task !== 'truncate' && task !== 'range')
       return this.listener.diskFailed(result.message)
+
     const { activity } = this
     if (task === 'log') this.onLog(txnLog.step(this.log, event, now), now)
     else if (task === 'epoch') this.onEpochWritten(local, now)

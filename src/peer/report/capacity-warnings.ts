@@ -21,12 +21,15 @@ export class CapacityWarnings {
     { nodeCount, footprint }: Pick<DataTree, 'nodeCount' | 'footprint'>,
     out: PeerEffect[],
   ): void {
-    const [ofMemory, ofZnodes] = [footprint / this.maxBytes, nodeCount / MAX_ZNODES]
+    const ofMemory = footprint / this.maxBytes
+    const ofZnodes = nodeCount / MAX_ZNODES
     const usage = Math.max(ofMemory, ofZnodes)
-    const threshold = usage >= 1 ? 1 : usage >= NEARLY_FULL ? NEARLY_FULL : 0
+
+    const threshold = thresholdReachedBy(usage)
     if (usage < this.warnedAt - HYSTERESIS) this.warnedAt = threshold
     if (threshold <= this.warnedAt) return
     this.warnedAt = threshold
+
     const state = threshold === 1 ? 'full' : 'nearly full'
     const size =
       ofZnodes > ofMemory
@@ -46,4 +49,9 @@ export class CapacityWarnings {
 
 function megabytes(bytes: number): string {
   return `${Math.round(bytes / 2 ** 20)} MB`
+}
+
+function thresholdReachedBy(usage: number): number {
+  if (usage >= 1) return 1
+  return usage >= NEARLY_FULL ? NEARLY_FULL : 0
 }

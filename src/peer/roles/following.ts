@@ -95,6 +95,7 @@ export class Following extends Role implements PipelineRouter {
     this.ensemble = ensemble
     this.leader = leader
     this.mode = role === 'FOLLOWING' ? 'follower' : 'observer'
+
     const learnerType = role === 'FOLLOWING' ? 'participant' : 'observer'
     const configVersion = ensemble.configuration.version
     const { leaderConnectRetryDelay } = timings
@@ -108,6 +109,7 @@ export class Following extends Role implements PipelineRouter {
       leaderConnectRetryDelay,
       isRestoring,
     })
+
     this.log = new LogBacklog(backlogLimitOf(server.settings))
     this.reconfig =
       server.settings.reconfiguration === undefined ? null : new LearnerReconfig(ensemble)
@@ -240,6 +242,7 @@ export class Following extends Role implements PipelineRouter {
           if (!this.readSnapshot(now)) return
           continue
         }
+
         const packet = this.incoming.packet(this.server.settings.juteMaxBuffer)
         if (packet === null) {
           if (this.incoming.length > 0) this.step({ kind: 'heard' }, now)
@@ -247,6 +250,7 @@ export class Following extends Role implements PipelineRouter {
         }
         if (this.needsSnapshot && (packet.kind === 'DIFF' || packet.kind === 'TRUNC'))
           return this.giveUp(`${packet.kind} where only a snapshot helps`, now)
+
         this.transaction = transactionIn(packet)
         const hasToLeave = this.reconfig?.beforePacket(packet, this.transaction, now)
         if (!hasToLeave) this.step({ kind: 'packet', packet }, now)
@@ -413,11 +417,13 @@ export class Following extends Role implements PipelineRouter {
       this.step({ kind: 'heard' }, now)
       return false
     }
+
     this.readingSnapshot = false
     if ('failure' in reading) {
       this.step({ kind: 'restoreFailed', reason: reading.failure }, now)
       return false
     }
+
     this.server.committedLog.clear()
     this.incoming.push(reading.rest)
     this.step({ kind: 'snapshotInstalled' }, now)
@@ -433,9 +439,11 @@ export class Following extends Role implements PipelineRouter {
       this,
       now,
     )
+
     const { followerSyncTime, observerSyncTime } = this.server.metrics
     const syncTime = this.mode === 'follower' ? followerSyncTime : observerSyncTime
     syncTime.add(now.elapsed - this.since)
+
     this.ensemble.established(epoch, now)
     this.server.startServing(now)
   }

@@ -77,11 +77,13 @@ export class Leading extends Role implements PipelineRouter {
     this.ensemble = ensemble
     this.leader = myid
     this.since = now.elapsed
+
     this.messages = new MessageTracker(server.settings.trackedMessages ?? 0)
     const backlogLimit = backlogLimitOf(server.settings)
     this.backlogs = new LearnerBacklogs(backlogLimit, server.out)
     this.log = new LogBacklog(backlogLimit)
     this.snapshots = new SnapshotStreams(server)
+
     const { next } = ensemble
     const reconfigEnabled = server.settings.reconfiguration !== undefined
     const limits = {
@@ -283,6 +285,7 @@ export class Leading extends Role implements PipelineRouter {
       max: Math.max(max, bytes.length),
     }
     this.server.metrics.proposals.add()
+
     const configuration = this.server.settings.reconfiguration && configurationOfTxn(bytes)
     if (configuration) this.ensemble.propose(configuration, now)
     this.step(
@@ -490,6 +493,7 @@ export class Leading extends Role implements PipelineRouter {
     )
     this.sessions = expirer
     this.pipeline = pipeline
+
     this.server.observe({ kind: 'established', epoch })
     this.ensemble.established(epoch, now)
     this.server.startServing(now)

@@ -64,6 +64,7 @@ export class LocalSessionGate {
       request.error = KeeperErrorCode.EPHEMERALONLOCALSESSION
       return null
     }
+
     const { sessionId } = request
     // A session that is being closed must not become global. Its closeSession is local, so the
     // other servers would keep the session and its ephemeral znodes.
@@ -71,6 +72,7 @@ export class LocalSessionGate {
       request.error = KeeperErrorCode.SESSIONEXPIRED
       return null
     }
+
     const payload = new Uint8Array(4)
     new DataView(payload.buffer).setInt32(0, this.sessions.remove(sessionId)!)
     return newRequest(sessionId, 0, OpCode.createSession, payload, [], 0, now.elapsed)

@@ -71,6 +71,7 @@ export class SessionExpirer {
     )
     const pipeline = new ServingPipeline(preparing, server, clients, router, now)
     tracker.locals = pipeline.locals?.sessions ?? null
+
     const containers = new ContainerManager(settings, database.tree, pipeline, now)
     return { expirer: new SessionExpirer(tracker, pipeline, containers, server), pipeline }
   }

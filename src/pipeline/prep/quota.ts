@@ -20,12 +20,14 @@ export function requireQuota(
   const { rules, database } = context
   if (nodes > 0 && !database.tree.hasRoomFor(path)) refuse('QUOTAEXCEEDED')
   if (nodes > 0 || bytes > 0) requireMemory(context)
+
   if (!rules.enforceQuota) return
   const { tree } = database
   const limited = tree.quotas.prefixOf(path)
   if (limited === null) return
   const stats = tree.getNode(statPath(limited))
   if (stats === undefined) return
+
   const limits = new StatsTrack(tree.getNode(limitPath(limited))?.data)
   const used = new StatsTrack(stats.data)
   if (nodes !== 0 && exceeds(used.get('count') + BigInt(nodes), limits.get('countHardLimit')))

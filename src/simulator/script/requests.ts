@@ -1,23 +1,16 @@
 /** What the search and its reports need to know about the decoded requests of a program. */
 import { JuteReader } from '../../jute/index.ts'
-import { keeperErrorName, MultiHeader, OpCode, ReplyHeader } from '../../wire/index.ts'
+import {
+  keeperErrorName,
+  MultiHeader,
+  OpCode,
+  ReplyHeader,
+  ZNODE_WRITES,
+} from '../../wire/index.ts'
 import type { RequestRecord, TracedOperation } from '../trace/records.ts'
 
-const WRITES: readonly number[] = [
-  OpCode.create,
-  OpCode.create2,
-  OpCode.createContainer,
-  OpCode.createTTL,
-  OpCode.delete,
-  OpCode.setData,
-  OpCode.setACL,
-  OpCode.multi,
-  OpCode.reconfig,
-  OpCode.closeSession,
-]
-
 export function isWrite({ type }: RequestRecord): boolean {
-  return WRITES.includes(type)
+  return ZNODE_WRITES.has(type) || type === OpCode.closeSession
 }
 
 /** The header of a failed multi says "ok". Its results hold the error, or 0 if rolled back. */

@@ -38,6 +38,19 @@ export const OpCode = {
 export type OpCodeName = keyof typeof OpCode
 export type OpCode = (typeof OpCode)[OpCodeName]
 
+/** The operations with which a client asks to change znodes. */
+export const ZNODE_WRITES: ReadonlySet<number> = new Set([
+  OpCode.create,
+  OpCode.create2,
+  OpCode.createContainer,
+  OpCode.createTTL,
+  OpCode.delete,
+  OpCode.setData,
+  OpCode.setACL,
+  OpCode.multi,
+  OpCode.reconfig,
+])
+
 /** Reserved request numbers (xids). */
 export const XID_NOTIFICATION = -1
 /** The request number of every ping, and of its reply. */
