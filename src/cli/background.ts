@@ -86,6 +86,7 @@ export async function startInBackground(
   fs.closeSync(log)
   let exited = false
   child.once('exit', () => (exited = true)).once('error', () => (exited = true))
+
   try {
     writePid(pidFile, child.pid)
   } catch (error) {
@@ -93,6 +94,7 @@ export async function startInBackground(
     child.kill('SIGKILL')
     throw error
   }
+
   const sizeOf = () => fs.statSync(output).size
   const begun = Date.now()
   let deadline = Number.POSITIVE_INFINITY
@@ -104,6 +106,7 @@ export async function startInBackground(
     fs.rmSync(pidFile, { force: true })
     return fs.readFileSync(output).subarray(before).toString('utf8').trimEnd()
   }
+
   child.unref()
   return null
 }

@@ -121,15 +121,18 @@ export class Lines implements Display {
       if (rows[i]?.role === 'failed' && this.rows[i]?.role !== 'failed')
         console.log(formatFailure(member).join('\n'))
     })
+
     rows.forEach((row, i) => {
       const text = formatRow(row)
       const before = this.rows[i]
       if (before === undefined || text !== formatRow(before)) console.log(text)
     })
     this.rows = rows
+
     const lost = lostQuorum(this.ensemble.members)
     if (lost !== null && lost !== this.lostQuorum) console.log(lost)
     this.lostQuorum = lost
+
     // A leader needs a moment to notice that it has lost its quorum.
     const serving =
       lost === null && isServing(rows)

@@ -104,10 +104,12 @@ export class LocalCluster {
         `${folder} is in use by another npm start: quit that one, or choose a folder with --data`,
       )
     })
+
     const size = participants + observers
     const used = new Set<number>()
     const { clientPorts, claims } = await claimClientPorts(port, size, used)
     const takenPorts = gaps(port, clientPorts)
+
     // A follower does not listen on its quorum port, so that port looks free. Deriving all ports
     // from the reserved client port keeps two ensembles on one machine apart.
     const beside = async (distance: number) => {
@@ -119,6 +121,7 @@ export class LocalCluster {
     const quorumPorts = await beside(707)
     const electionPorts = await beside(1707)
     const adminPorts = await beside(5899)
+
     const members = Array.from({ length: size }, (_, i): Member => {
       const home = path.join(folder, `server.${i + 1}`)
       return {
@@ -138,6 +141,7 @@ export class LocalCluster {
         failure: [],
       }
     })
+
     for (const member of members) {
       if (fresh) fs.rmSync(member.folder, { recursive: true, force: true })
       writeFiles(member, members)
@@ -159,6 +163,7 @@ export class LocalCluster {
    */
   start(member: Member): void {
     if (member.process !== null) return
+
     const log = fs.openSync(member.log, 'a')
     const logStart = fs.fstatSync(log).size
     const env = { ...process.env, ...swapEnvironment(this.swaps, member.sid) }
@@ -173,6 +178,7 @@ export class LocalCluster {
       env,
     })
     fs.closeSync(log)
+
     member.process = child
     member.condition = 'running'
     child.once('exit', (code, signal) => {
@@ -242,7 +248,8 @@ async function claimClientPorts(
   count: number,
   used: Set<number>,
 ): Promise<{ clientPorts: number[]; claims: net.Server[] }> {
-  const [clientPorts, claims]: [number[], net.Server[]] = [[], []]
+  const clientPorts: number[] = []
+  const claims: net.Server[] = []
   while (clientPorts.length < count) {
     const [port] = (await freePorts(HOST, (clientPorts.at(-1) ?? first - 1) + 1, 1, used)) as [
       number,
@@ -278,6 +285,7 @@ function writeFiles(member: Member, members: readonly Member[]): void {
   const data = path.join(member.folder, 'data')
   fs.mkdirSync(data, { recursive: true })
   fs.writeFileSync(path.join(data, 'myid'), `${member.sid}\n`)
+
   const lines = [
     'tickTime=2000',
     'initLimit=10',

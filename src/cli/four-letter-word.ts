@@ -18,12 +18,14 @@ export function askWord(
       secure === undefined ? net.connect({ host, port }) : tls.connect({ ...secure, host, port })
     let answer = ''
     socket.setEncoding('utf8')
+
     const timer = setTimeout(() => settle(null), timeout)
     const settle = (result: string | null) => {
       clearTimeout(timer)
       socket.destroy()
       resolve(result)
     }
+
     socket.on(secure === undefined ? 'connect' : 'secureConnect', () => socket.end(word))
     socket.on('data', (text) => {
       answer += text

@@ -36,13 +36,16 @@ export async function runInteractively(
     // A reader such as `head` has closed the pipe.
     process.stdout.on('error', () => resolve())
   })
+
   display.open()
   for (const note of notes) display.say(note)
   ensemble.startAll()
+
   const backend = hasPage ? new LiveBackend(ensemble.connectString, ensemble) : null
   const page = backend && (await LivePage.open(backend))
   if (page !== null) display.offer(page.address)
   const watching = watch(ensemble, display, () => over)
+
   await quitting
   over = true
   display.say('stopping ...')

@@ -21,15 +21,18 @@ export async function observe(member: Member): Promise<Row> {
     sessions: null,
   }
   if (member.condition !== 'running') return { ...silent, role: member.condition }
+
   const [srvr, mntr] = await Promise.all(
     ['srvr', 'mntr'].map((word) => askWord('127.0.0.1', member.clientPort, word, RESPONSE_TIMEOUT)),
   )
   // The process may have exited in the meantime.
   if (member.condition !== 'running') return { ...silent, role: member.condition }
+
   const zxid = valueOf(srvr ?? '', 'Zxid')
   const role = valueOf(srvr ?? '', 'Mode')
   if (zxid === null || role === null)
     return { ...silent, role: srvr === null || srvr === undefined ? 'starting' : 'looking' }
+
   const sessions = valueOf(mntr ?? '', 'zk_global_sessions')
   return {
     ...silent,
@@ -64,7 +67,8 @@ export function isServing(rows: readonly Row[]): boolean {
 export function lostQuorum(members: readonly Member[]): string | null {
   const voters = members.filter(({ observer }) => !observer)
   const down = voters.filter(({ condition }) => condition !== 'running')
-  const [running, needed] = [voters.length - down.length, Math.floor(voters.length / 2) + 1]
+  const running = voters.length - down.length
+  const needed = Math.floor(voters.length / 2) + 1
   if (running >= needed || voters.length === 1) return null
   const { sid, condition } = down[0]!
   return (

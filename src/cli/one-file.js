@@ -84,6 +84,7 @@ async function oneFileOf(entry, root) {
 async function put(entry, file) {
   const { build, stop } = await import('esbuild')
   const draft = `${file}.${randomUUID()}`
+
   building++
   await build({
     entryPoints: [entry],
@@ -98,6 +99,7 @@ async function put(entry, file) {
     banner: { js: "const require = (await import('node:module')).createRequire(import.meta.url)" },
     logLevel: 'silent',
   }).finally(() => --building === 0 && stop())
+
   try {
     fs.renameSync(draft, file)
   } catch (error) {

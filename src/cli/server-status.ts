@@ -22,10 +22,12 @@ export async function printStatus(file: string): Promise<number> {
     console.log('Unable to find either secure or unsecure client port in any configs. Terminating.')
     return 1
   }
+
   const isSecure = clientPort === null
   const address = isSecure ? addresses.secureClientPortAddress : addresses.clientPortAddress
   const host = address === '0.0.0.0' || address === '::' ? 'localhost' : address
   console.log(`Client port found: ${port}. Client address: ${host}. Client SSL: ${isSecure}.`)
+
   const answer = await askWord(
     host,
     port,
@@ -35,20 +37,23 @@ export async function printStatus(file: string): Promise<number> {
       ? identityOf(propertiesOfEnvironment(process.env, 'CLIENT_JVMFLAGS'), properties)
       : undefined,
   )
+
   const mode = valueOf(answer ?? '', 'Mode')
-  if (mode !== null) console.log(`Mode: ${mode}`)
-  else {
-    if (isSecure && !answer) console.log(SECURE_NOTE)
-    // zkServer.sh's own message, which scripts look for.
-    console.log('Error contacting service. It is probably not running.')
-    if (answer) {
-      console.log(
-        'In fact the server is running, but it has no leader and does not serve clients. ' +
-          'Its log says which servers it cannot reach.',
-      )
-    }
+  if (mode !== null) {
+    console.log(`Mode: ${mode}`)
+    return 0
   }
-  return mode === null ? 1 : 0
+
+  if (isSecure && !answer) console.log(SECURE_NOTE)
+  // zkServer.sh's own message, which scripts look for.
+  console.log('Error contacting service. It is probably not running.')
+  if (answer) {
+    console.log(
+      'In fact the server is running, but it has no leader and does not serve clients. ' +
+        'Its log says which servers it cannot reach.',
+    )
+  }
+  return 1
 }
 
 /**

@@ -83,6 +83,7 @@ function checkServers(size: number, swaps: readonly Swap[], java: ReadonlySet<nu
     if (unknown !== undefined)
       throw new RangeError(`${option}: there is no server ${unknown}. Choose from 1 to ${size}.`)
   }
+
   if (java.size === 0) return
   const refused = [...java].find((sid) => swaps.some(({ sids }) => sids === null || sids.has(sid)))
   if (refused !== undefined) {
@@ -91,6 +92,7 @@ function checkServers(size: number, swaps: readonly Swap[], java: ReadonlySet<nu
       others.length === 0 ? '' : `. Write @${others.join(',')} after the name of your file`
     throw new RangeError(`--with: server ${refused} runs in Java and cannot run your file${advice}`)
   }
+
   const missing = missingForJava()
   if (missing.length > 0) {
     throw new RangeError(

@@ -33,6 +33,7 @@ export function parseSwap(text: string): Swap {
   const [, name = '', servers] = /^(.*?)(?:@([\d,]+))?$/.exec(text) ?? []
   const file = upToDateFile(name)
   const written = fs.readFileSync(file, 'utf8')
+
   const [, source] = /takes the place of: (src\/\S+\.ts)/.exec(written.slice(0, 1000)) ?? []
   if (source === undefined) {
     throw new SwapError(
@@ -40,11 +41,13 @@ export function parseSwap(text: string): Swap {
         'npm run learn makes files that do',
     )
   }
+
   if (written.includes(NOT_SOLVED) && !passesItsChecks(file))
     throw new SwapError(`${path.relative('', file)} is not solved yet: nothing can run on it`)
   const replaced = path.join(packageRoot(), source)
   if (!fs.existsSync(replaced))
     throw new SwapError(`${file} takes the place of ${source}, which does not exist`)
+
   const sids = servers === undefined ? null : new Set(servers.split(',').map(Number))
   return { source, from: pathToFileURL(replaced).href, to: pathToFileURL(file).href, sids }
 }

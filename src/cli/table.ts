@@ -68,9 +68,11 @@ export function picture(
   const addresses = connectString.split(',')
   const running = runningAddresses(connectString, rows)
   const [first = addresses[0], second = first] = running
+
   const servers = addresses.length === 1 ? '1 server' : `${addresses.length} servers`
   const title = `ZooKeeper from scratch: ${servers}`
   const data = `data in ${folder}`.padStart(WIDTH - title.length)
+
   const isLong = message.includes('\n')
   const notice = isLong
     ? message.split('\n')
@@ -78,6 +80,7 @@ export function picture(
         .flatMap(fold)
         .slice(0, MAX_FAILURE_LINES)
         .map((text) => paint('bad', text))
+
   const heading = takenPorts.length === 0 ? 'connect' : `connect (${taken(takenPorts)})`
   const lines = [
     '',

@@ -62,7 +62,9 @@ function survey(file: string): {
   readonly last: Zxid
   readonly damage: string | null
 } {
-  let [count, first, last] = [0, 0n, 0n]
+  let count = 0
+  let first = 0n
+  let last = 0n
   try {
     let behind = LOG_HEADER_LENGTH
     for (const { zxid, end } of recordsOf(file)) {
@@ -83,15 +85,21 @@ function survey(file: string): {
 
 /** Two servers may have purged different logs, so a missing beginning is not a difference. */
 function compare(left: string, right: string): void {
-  const [a, b] = [entriesAt([left]), entriesAt([right])]
-  let [x, y] = [a.next(), b.next()]
+  const a = entriesAt([left])
+  const b = entriesAt([right])
+  let x = a.next()
+  let y = b.next()
+
   while (!x.done && !y.done && x.value.zxid < y.value.zxid) x = a.next()
   while (!x.done && !y.done && y.value.zxid < x.value.zxid) y = b.next()
+
   let same = 0
   while (!x.done && !y.done && Buffer.compare(x.value.bytes, y.value.bytes) === 0) {
     same++
-    ;[x, y] = [a.next(), b.next()]
+    x = a.next()
+    y = b.next()
   }
+
   if (x.done && y.done) return console.log(`The same ${same} transactions are in both.`)
   console.log(`${same} transactions are the same in both. Then:`)
   for (const [name, next] of [[left, x] as const, [right, y] as const])
@@ -102,6 +110,7 @@ function compare(left: string, right: string): void {
 function cut(lastText: string, log: string, target: string): void {
   const last = zxid(lastText)
   if (fs.existsSync(target)) throw new UnusableFile(`${target} exists already: name a new file`)
+
   let kept = 0
   const wanted = (function* () {
     for (const entry of recordsOf(log)) {
@@ -112,6 +121,7 @@ function cut(lastText: string, log: string, target: string): void {
       if (entry.zxid === last) return
     }
   })()
+
   const handle = fs.openSync(target, 'wx', fs.statSync(log).mode)
   for (const chunk of logFileOf(wanted)) fs.writeSync(handle, chunk)
   fs.closeSync(handle)

@@ -75,17 +75,20 @@ ignoreStdioErrors()
 process.exitCode = await main(process.argv.slice(2))
 
 async function main(args: readonly string[]): Promise<number> {
-  const [folder, [name = '', ...rest]] =
-    args[0] === '--config' ? [args[1], args.slice(2)] : [process.env['ZOOCFGDIR'], args]
+  const hasConfigOption = args[0] === '--config'
+  const folder = hasConfigOption ? args[1] : process.env['ZOOCFGDIR']
+  const [name = '', ...rest] = hasConfigOption ? args.slice(2) : args
   const run = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined
   if (run === undefined) {
     console.error(USAGE)
     return INVALID_INVOCATION
   }
+
   const at = name === 'purge' ? rest.indexOf('-n') : -1
   const count = at < 0 ? undefined : (rest.splice(at, 2)[1] ?? '')
   const namesFolder = name === 'purge' && rest[0] && fs.existsSync(path.join(rest[0], 'version-2'))
   const snapDir = namesFolder ? rest.shift() : undefined
+
   const configuration = readEnvironment(folder || undefined, rest[0])
   console.error(`Using config: ${configuration}`)
   return run(configuration, { folder: folder || undefined, count, snapDir })
@@ -124,6 +127,7 @@ async function startForeground(file: string): Promise<number> {
   // Supervisors may repeat SIGTERM. Only a second Ctrl-C cuts the shutdown short.
   process.on('SIGTERM', () => stop())
   process.once('SIGINT', () => stop())
+
   try {
     const configuration = loadConfiguration(file)
     const log = lineLog(
@@ -132,15 +136,18 @@ async function startForeground(file: string): Promise<number> {
     )
     // Operators send SIGQUIT to get a thread dump from Java. By default it would end this process.
     process.on('SIGQUIT', () => log('info', 'SIGQUIT is ignored: there are no threads to dump'))
+
     const server = await runServer(configuration, createPeer, log)
     stop = server.stop
     announceServer(configuration.dataDir)
     collectSmallHeapRarely()
     keepNewObjectsYoung()
+
     // `disconnect` means that a parent with an IPC channel, such as `npm start`, has exited.
     process.once('disconnect', () => server.stop())
     // The parent may have exited while we were loading, before we listened for that event.
     if (process.send !== undefined && !process.connected) server.stop()
+
     const { code, message } = await server.ended
     log(code === 0 ? 'info' : 'error', message)
     process.exit(code)

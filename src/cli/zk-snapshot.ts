@@ -61,6 +61,7 @@ async function summary({ names, options }: ParsedArgs): Promise<void> {
   const [name = '', top = '/'] = names
   const depth = levels(String(options['depth'] ?? 2))
   const root = top === '/' ? '' : top.replace(/\/$/, '')
+
   const sums = new Map<string, { nodes: number; bytes: number }>()
   for (const { path, data } of nodesOf(await newestAt(name))) {
     if (path !== root && !path.startsWith(`${root}/`)) continue
@@ -71,6 +72,7 @@ async function summary({ names, options }: ParsedArgs): Promise<void> {
       sums.set(place, { nodes: sum.nodes + 1, bytes: sum.bytes + (data?.length ?? 0) })
     }
   }
+
   if (sums.size === 0) throw new UnusableFile(`${name}: there is no znode ${top}`)
   for (const [path, { nodes, bytes }] of sums)
     console.log(`${path || '/'}  ${nodes} znodes, ${bytes} bytes`)
@@ -81,10 +83,12 @@ async function compare(left: string, right: string): Promise<void> {
   const differences = [...new Set([...a.keys(), ...b.keys()])].filter(
     (path) => a.get(path) !== b.get(path),
   )
+
   for (const path of differences) {
     console.log(`${left}: ${a.get(path) ?? `${path} is not there`}`)
     console.log(`${right}: ${b.get(path) ?? `${path} is not there`}`)
   }
+
   console.log(
     differences.length === 0
       ? `The same ${a.size} znodes are in both.`

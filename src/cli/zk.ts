@@ -43,9 +43,11 @@ function parseCommandLine(words: readonly string[]): CommandLine {
     configurationFile: undefined,
     command: [],
   }
+
   const rest = [...words]
   while (rest[0]?.startsWith('-')) takeOption(invocation, rest.shift()!, rest)
   if (rest[0] !== 'lab') return { ...invocation, command: rest }
+
   // `lab` has no options of its own, so the shell's options may also follow it.
   rest.shift()
   while (rest[0]?.startsWith('-')) takeOption(invocation, rest.shift()!, rest)
@@ -96,6 +98,7 @@ async function main(words: readonly string[]): Promise<number> {
     console.log(`${usageText()}\n\n${LAB_USAGE}`)
     return EXIT_OK
   }
+
   let invocation: Invocation
   let shell: Shell
   try {
@@ -114,6 +117,7 @@ async function main(words: readonly string[]): Promise<number> {
     console.error(`Error: ${(error as Error).message}`)
     return EXIT_FAILED
   }
+
   const ready = !invocation.waitForConnection || (await shell.waitForConnection())
   if (!ready) {
     console.error(`Error: no session with ${invocation.server} within ${invocation.timeout} ms`)
@@ -123,6 +127,7 @@ async function main(words: readonly string[]): Promise<number> {
   } else {
     await interact(shell, invocation.json)
   }
+
   if (!shell.quit) await shell.close(true)
   return shell.exitCode
 }
@@ -137,16 +142,19 @@ async function showPage(invocation: Invocation): Promise<number> {
     sasl,
     maxFrameLength,
   } = invocation
+
   // Loaded here, so that the shell's other commands start faster.
   const { LiveBackend } = await import('./live/backend.ts')
   const { LivePage } = await import('./live/server.ts')
   const backend = new LiveBackend({ servers, timeout, canBeReadOnly, tls, sasl, maxFrameLength })
+
   try {
     if (invocation.waitForConnection) {
       await backend.session.zk.connected({ signal: AbortSignal.timeout(timeout) }).catch(() => {
         throw new Error(`no session with ${servers} within ${timeout} ms`)
       })
     }
+
     const page = await LivePage.open(backend)
     console.log(`Open this address in a browser on this machine; Ctrl-C ends it: ${page.address}`)
     await new Promise<void>((resolve) => {
@@ -174,10 +182,12 @@ async function interact(shell: Shell, json: boolean): Promise<void> {
           completer: completer(shell),
         })
       : undefined
+
   // The prompt shows the state of the connection, so it is drawn again when that changes.
   const redraw = () => terminal && showPrompt(terminal, shell)
   shell.onStateChange = redraw
   redraw()
+
   for await (const line of terminal ?? linesOf(process.stdin)) {
     shell.onStateChange = undefined
     await shell.executeLine(line)
@@ -185,6 +195,7 @@ async function interact(shell: Shell, json: boolean): Promise<void> {
     shell.onStateChange = redraw
     redraw()
   }
+
   shell.onStateChange = undefined
   terminal?.close()
 }

@@ -1,4 +1,5 @@
 /** The totals of many runs, as plain data, so that a batch can be interrupted and resumed. */
+import { ascending } from '../kernel/index.ts'
 import { EXTRA_FAULT_KINDS, FAULT_KINDS, type FaultKind } from './faults/fault.ts'
 import { type RunResult, violations } from './run.ts'
 
@@ -30,7 +31,8 @@ export interface BatchSummary {
 
 /** Creates an empty batch that begins at this seed. */
 export function newBatch(from: bigint): BatchSummary {
-  const [first, next] = [String(from), String(from)]
+  const first = String(from)
+  const next = String(from)
   const sums = {
     runs: 0,
     time: 0,
@@ -46,10 +48,12 @@ export function newBatch(from: bigint): BatchSummary {
 /** Adds the next seed's result. `commit` is the version of the source that ran it. */
 export function addRun(batch: BatchSummary, result: RunResult, commit: string): void {
   if (!batch.commits.includes(commit)) batch.commits.push(commit)
+
   const { verdicts, faults, marks } = result
   const isViolated = violations(result).length > 0
   if (isViolated) batch.violated.push(batch.next)
   else if (verdicts.some(({ outcome }) => outcome === 'unknown')) batch.undecided++
+
   batch.next = String(BigInt(batch.next) + 1n)
   batch.runs++
   batch.time += result.duration
@@ -58,6 +62,7 @@ export function addRun(batch: BatchSummary, result: RunResult, commit: string): 
   batch.steps += result.steps
   batch.requests += result.operations
   batch.acknowledged += result.acknowledged
+
   for (const { kind } of faults) {
     batch.faults[kind] ??= { count: 0, violated: 0 }
     batch.faults[kind].count++
@@ -66,6 +71,7 @@ export function addRun(batch: BatchSummary, result: RunResult, commit: string): 
     const sum = batch.faults[kind]
     if (isViolated && sum !== undefined) sum.violated++
   }
+
   for (const mark of marks.keys()) batch.marks[mark] = (batch.marks[mark] ?? 0) + 1
 }
 
@@ -88,6 +94,7 @@ export function formatBatch(batch: BatchSummary): string[] {
   } = batch
   const kinds = [...FAULT_KINDS, ...EXTRA_FAULT_KINDS]
   const total = kinds.reduce((sum, kind) => sum + (faults[kind]?.count ?? 0), 0)
+
   return [
     `Seeds ${from} to ${BigInt(next) - 1n}: ${violated.length} with violations, ` +
       `${undecided} undecided.`,
@@ -118,7 +125,7 @@ export function formatBatch(batch: BatchSummary): string[] {
     }),
     'Marks, and in how many runs each was reached:',
     ...Object.keys(marks)
-      .sort((a, b) => (a < b ? -1 : 1))
+      .sort(ascending)
       .map((mark) => `  ${mark.padEnd(40)} ${marks[mark]}`),
   ]
 }

@@ -161,6 +161,7 @@ export class Ensemble {
     const random = new Prng(options.seed ^ 0x5eed_0f_c11e_4757n)
     this.random = random.split()
     this.clientRandom = random.split()
+
     this.world = new World(options)
     this.world.onStartOrEnd = (host, change) => this.onStartOrEnd(host, change)
     this.world.onThrow = (host, error) =>
@@ -169,6 +170,7 @@ export class Ensemble {
       while (this.reported < this.violations.length)
         this.onViolation(this.violations[this.reported++]!)
     }
+
     this.members = membersOf(options, random.split())
     this.faultRandom = random.split()
     for (const member of this.members) this.settle(member, createServer)
@@ -209,6 +211,7 @@ export class Ensemble {
     const random = this.clientRandom.split()
     const { history, world } = this
     const { sessionTimeout } = this.options
+
     let client: ScriptedClient | null = null
     world.add({
       name,
@@ -229,6 +232,7 @@ export class Ensemble {
         return withTranscripts(client, name, history.transcripts, () => world.now)
       },
     })
+
     world.start(name)
     return () => client
   }
@@ -412,6 +416,7 @@ function membersOf(options: EnsembleOptions, random: Prng): Member[] {
   const ids = Array.from({ length: count + (options.newcomers ?? 0) }, (_, i) => i + 1)
   const founders = ids.slice(0, count).map((id) => quorumServer(id, id > options.servers))
   const known = count === 1 ? null : configurationOf(founders)
+
   return ids.map((id) => {
     const ensemble = id > count ? configurationOf([...founders, quorumServer(id, false)]) : known
     const address = { name: `s${id}`, host: addressOf(id), port: CLIENT_PORT }
@@ -441,6 +446,7 @@ function settingsOf(
     ensemble,
     seed: BigInt(random.next()) << 20n,
   }
+
   const own = ensemble?.servers.get(BigInt(id))
   if (own === undefined || (newcomers === 0 && !faults.kinds.includes('reconfig'))) return usual
   return { ...usual, skipACL: true, reconfiguration: { next: null, own, fewestVoters: 2 } }

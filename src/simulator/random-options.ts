@@ -23,6 +23,7 @@ export function variedOptions(
     snapshotSizeFactor: random.pick([-1, 0, 0, 0.33]),
     preAllocSize: random.pick([1024, 4096, 65_536]),
   }
+
   const usual = ensembleOptions(seed)
   return {
     ...usual,
@@ -56,6 +57,7 @@ export function worseOptions(
   const options = variedOptions(seed, fixed)
   const { disk, faults, settings } = options
   if (faults.kinds.length === 0) return options
+
   if (random.below(4) === 0) {
     const gentle = random.pick([JOINING, EXPIRING, SNAPSHOTTING, CATCHING_UP])
     return {
@@ -66,6 +68,7 @@ export function worseOptions(
       settings: { ...settings, ...('settings' in gentle ? gentle.settings : {}) },
     }
   }
+
   const percentile = new Prng(seed ^ 0x5bec_1a1n).below(100)
   if (percentile < 8) return { ...options, ...RESTORING }
   if (percentile < 14) {
@@ -75,6 +78,7 @@ export function worseOptions(
       settings: { ...SHORT_OF_MEMORY.settings, ...settings },
     }
   }
+
   const kinds = [...faults.kinds, ...WORSE_FAULT_KINDS]
   const holes = random.pick([0, 0.5])
   return {

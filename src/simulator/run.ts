@@ -73,6 +73,7 @@ export function runEnsemble(
   const checkers = chosen ?? checkersFor(ensemble)
   const schedule = faults ?? drawFaults(ensemble)
   watch(ensemble, checkers)
+
   trace?.(traceHeaderToJson(options.seed, { ...options }))
   if (trace !== undefined || onStep !== undefined) {
     world.onStep = (step) => {
@@ -81,6 +82,7 @@ export function runEnsemble(
     }
   }
   onOpen?.(ensemble)
+
   ensemble.start()
   planFaults(ensemble, schedule)
   world.runUntil(options.duration)
@@ -105,15 +107,18 @@ export function conclude(
   const { world, history, options } = ensemble
   const healedAt = world.now
   const requests = history.operations.length
+
   heal(ensemble)
   for (const { workload } of ensemble.load) workload.calm()
   const servedAgainAt = untilServing(ensemble)
   const allWrote = untilAllWrite(ensemble)
   const loadEnded = stopLoad(ensemble) && allWrote
+
   restartAll(ensemble)
   const servedAfterRestartAt = untilServing(ensemble)
   const sessionsOver = untilSessionsOver(ensemble)
   const audits = servedAfterRestartAt === null ? new Map<string, Operation[]>() : audit(ensemble)
+
   const run: FinishedRun = {
     history,
     servers: ensemble.members.map(({ name }) => name),
@@ -208,6 +213,7 @@ function audit(ensemble: Ensemble): Map<string, Operation[]> {
     ...expectationsOf(history).keys(),
     ...(options.faults.kinds.includes('reconfig') ? [MEMBERS] : []),
   ])
+
   const audits = new Map<string, Operation[]>()
   for (const { name, address } of members) {
     const reads = [...paths].map((path) => ({ kind: 'getData', path }) as const)
@@ -215,6 +221,7 @@ function audit(ensemble: Ensemble): Map<string, Operation[]> {
     const auditor = `audit-${name}`
     ensemble.addClient(auditor, workload, [address], 64)
     if (!world.runWhile(() => !workload.finished, AUDIT_BOUND)) continue
+
     const answers = new Map<string, Operation>()
     for (const operation of history.operations) {
       const { client, request, outcome } = operation
@@ -225,6 +232,7 @@ function audit(ensemble: Ensemble): Map<string, Operation[]> {
       name,
       [...paths].map((path) => answers.get(path)!),
     )
+
     world.crash(auditor, 'kill')
   }
   return audits

@@ -39,6 +39,7 @@ export function playScenario(
   const player = new ScenarioReader(scenario, createServer)
   const { world } = player.ensemble
   world.onStep = onStep ?? null
+
   for (const { number, words } of scenario.lines) {
     try {
       const entry = player.play(words)
@@ -48,6 +49,7 @@ export function playScenario(
       throw new ScenarioError(`line ${number}: ${error.message}`)
     }
   }
+
   world.onStep = null
   return player.end()
 }
@@ -113,12 +115,14 @@ class ScenarioReader {
     const { world } = this.ensemble
     const { controls } = this
     const [first = '', second = '', ...more] = words
+
     switch (verb) {
       case 'start':
         for (const server of first === 'all'
           ? controls.servers
-          : words.map((word) => this.server(word)))
+          : words.map((word) => this.server(word))) {
           server.start()
+        }
         return ''
       case 'await':
         return this.await(first)

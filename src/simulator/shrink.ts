@@ -60,6 +60,7 @@ export function shrinkRun(
   const { faults } = result
   let small: SmallRun = { clients, pace, duration, faults, events: eventsOf(result) }
   let runs = 0
+
   const attempt = (change: Partial<SmallRun>): boolean => {
     if (runs++ >= budget) return false
     const changed = { ...small, ...change }
@@ -67,15 +68,18 @@ export function shrinkRun(
       ...changed,
       faults: changed.faults.filter(({ at }) => at < changed.duration),
     }
+
     const again = runSmall(options, candidate, createServer, newCheckers?.())
     const events = eventsOf(again)
     if (events > small.events || !stillFails(again)) return false
     small = { ...candidate, events }
     return true
   }
+
   const endEarlier = () => {
     while (small.duration > SHORTEST && attempt({ duration: Math.floor(small.duration * 0.7) }));
   }
+
   endEarlier()
   for (const quieter of QUIETER) if (attempt(quieter)) break
   shrinkFaults(small.faults, (fewer) => attempt({ faults: fewer }), budget)
@@ -116,6 +120,7 @@ export function shrinkFaults(
   let runs = 0
   const fails = (candidate: readonly Fault[]) =>
     runs < budget && ++runs > 0 && stillFails(candidate)
+
   let smallest = faults
   for (
     let size = Math.ceil(smallest.length / 2);
@@ -128,6 +133,7 @@ export function shrinkFaults(
       else at += size
     }
   }
+
   for (let at = 0; at < smallest.length; at++) {
     for (let fault = smallest[at]!; fault.lasts > 1; ) {
       fault = { ...fault, lasts: Math.floor(fault.lasts / 2) }
@@ -136,5 +142,6 @@ export function shrinkFaults(
       smallest = shorter
     }
   }
+
   return { faults: smallest, runs }
 }

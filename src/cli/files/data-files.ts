@@ -1,6 +1,7 @@
 /** Finds and reads the files of a data folder, for `zk-log` and `zk-snapshot`. */
 import fs from 'node:fs'
 import path from 'node:path'
+import { ascending } from '../../kernel/index.ts'
 
 /** How much of a file is in memory at a time, in bytes. */
 const CHUNK_SIZE = 1 << 20
@@ -33,6 +34,7 @@ export function* chunksOf(file: string): Generator<Uint8Array> {
 export function filesAt(name: string, prefix: 'log.' | 'snapshot.'): readonly string[] {
   if (!fs.existsSync(name)) throw new UnusableFile(`${name}: there is no such file or folder`)
   if (!fs.statSync(name).isDirectory()) return [name]
+
   const inner = path.join(name, 'version-2')
   const folder = fs.existsSync(inner) ? inner : name
   const zxidOf = (file: string) => BigInt(`0x${file.slice(prefix.length).split('.')[0]}`)
@@ -43,8 +45,9 @@ export function filesAt(name: string, prefix: 'log.' | 'snapshot.'): readonly st
     )
   if (files.length === 0)
     throw new UnusableFile(`${folder}: no file here is called ${prefix}<zxid>`)
+
   return files
-    .sort((a, b) => (zxidOf(a) < zxidOf(b) ? -1 : 1))
+    .sort((a, b) => ascending(zxidOf(a), zxidOf(b)))
     .map((file) => path.join(folder, file))
 }
 

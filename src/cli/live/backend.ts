@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import { parseConnectString, type ServerAddress } from '../../client/index.ts'
 import type { NodeClientOptions } from '../../index.ts'
+import { ascending } from '../../kernel/index.ts'
 import type { LocalCluster } from '../ensemble.ts'
 import { askWord, valueOf } from '../four-letter-word.ts'
 import type { CheckedAction, ServerState, Update, View } from './protocol.ts'
@@ -47,11 +48,12 @@ export class LiveBackend {
       zk.getData(path),
       zk.getChildren(path),
     ])
+
     const bytes = Buffer.from(data ?? [])
     const isText = isUtf8(bytes)
     return {
       path,
-      children: children.toSorted((a, b) => (a < b ? -1 : 1)),
+      children: children.toSorted(ascending),
       data: isText ? String(bytes) : `${bytes.length} bytes that are not text`,
       isText,
       version: stat.version,
@@ -101,6 +103,7 @@ export class LiveBackend {
     const role = valueOf(reply, 'Mode') ?? (isDown ? member.condition : roleWithoutMode(reply))
     const zxid = valueOf(reply, 'Zxid')
     const address = `${host.includes(':') ? `[${host}]` : host}:${port}`
+
     return {
       name:
         member === undefined ? address : `server ${member.sid}${member.isJava ? ' (Java)' : ''}`,

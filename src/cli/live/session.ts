@@ -4,7 +4,7 @@
 import { EventEmitter, once } from 'node:events'
 import { setTimeout } from 'node:timers/promises'
 import { createClient, isKeeperError, type NodeClientOptions, type ZooKeeper } from '../../index.ts'
-import { formatId } from '../../kernel/index.ts'
+import { ascending, formatId } from '../../kernel/index.ts'
 import type { SessionUpdate } from './protocol.ts'
 
 /** The longest reply, in bytes. The list of 50,000 children may exceed the usual 1 MB. */
@@ -155,6 +155,6 @@ function sortChildren(names: readonly string[], cversion: number): string[] {
   }
   return names
     .map((name) => ({ name, number: numberOf(name) }))
-    .sort((a, b) => a.number - b.number || (a.name < b.name ? -1 : 1))
+    .sort((a, b) => a.number - b.number || ascending(a.name, b.name))
     .map(({ name }) => name)
 }

@@ -32,6 +32,7 @@ export async function* updatesOf(
   let znode: ZnodeUpdate | undefined
   // The client that read `znode`. Its successor may have another user, who may not read it.
   let reader = session.zk
+
   while (!signal.aborted) {
     const { changes } = session
     const start = performance.now()
@@ -46,12 +47,14 @@ export async function* updatesOf(
       znode = reads[0]
       updates.push(...reads.filter((read) => read !== undefined))
     }
+
     for (const update of [session.describe(), ...updates]) {
       const key = update.kind === 'session' ? 'session' : `${update.kind} ${update.path}`
       const json = JSON.stringify(update)
       if (sent.get(key) !== json) yield update
       sent.set(key, json)
     }
+
     // Pause longer after slow reads, so that a large, busy znode does not overload the server.
     await setTimeout(Math.min(POLL_INTERVAL, Math.max(MIN_PAUSE, 4 * (performance.now() - start))))
     await session.untilChanged(changes, POLL_INTERVAL)
@@ -101,14 +104,17 @@ async function readZnode(
     const { stat, watch } = await zk.exists(path, { watch: true })
     session.countChange(watch)
     if (stat === null) return { ...znode, error: 'This znode does not exist.' }
+
     znode = { ...znode, stat: statView(stat) }
     if (known !== undefined && JSON.stringify(known.stat) === JSON.stringify(znode.stat))
       return known
+
     const acl = (await zk.getACL(path)).acl.map(({ id, perms }) => {
       const letters = PERMISSIONS.flatMap(([letter, bit]) => (perms & bit ? letter : []))
       return { scheme: id.scheme ?? '', id: id.id ?? '', perms: letters.join('') }
     })
     znode = { ...znode, acl }
+
     // The page writes with this Stat's version, so the Stat must come from the same read as the
     // data.
     const { data, stat: statOfData } = await zk.getData(path)

@@ -70,6 +70,7 @@ export const reconfig: Command = {
         "Can't use -file and -members together (conflicting non-incremental modes)",
       )
     }
+
     const file = flags.get('file')
     const members = file === undefined ? flags.get('members')?.toLowerCase() : membersOf(file)
     const change = {
@@ -79,6 +80,7 @@ export const reconfig: Command = {
       fromConfig,
     }
     const { data, stat } = await zk.reconfigure(change)
+
     const text = new TextDecoder().decode(data ?? new Uint8Array(0))
     answer(
       { config: text, stat },

@@ -4,6 +4,7 @@
  * server maintains. Source: `SetQuotaCommand`, `Quotas`, `StatsTrack`.
  */
 import { isKeeperError, type ZooKeeper } from '../../index.ts'
+import { ascending } from '../../kernel/index.ts'
 import type { Command, CommandContext } from './command.ts'
 import { pathsBelow } from './commands-read.ts'
 import { UsageError } from './parse.ts'
@@ -62,9 +63,7 @@ export function parseTrack(text: string): Track {
  * Writes count and bytes first, followed by a stray `=` at which servers before 3.7 stop reading.
  */
 export function formatTrack(track: Track): string {
-  const hard = [...track.keys()]
-    .filter((key) => key !== 'count' && key !== 'bytes')
-    .sort((a, b) => (a < b ? -1 : 1))
+  const hard = [...track.keys()].filter((key) => key !== 'count' && key !== 'bytes').sort(ascending)
   const rest = hard.map((key) => `;${key}=${track.get(key)}`).join('')
   const soft = `count=${track.get('count') ?? -1n},bytes=${track.get('bytes') ?? -1n}`
   return rest === '' ? soft : `${soft}=${rest}`
@@ -81,13 +80,16 @@ export const setquota: Command = {
       const all = (Object.keys(kinds) as Letter[]).map((known) => `-${known} ${kinds[known].words}`)
       throw new UsageError(`Missing required option: [${all.join(', ')}]`)
     }
+
     const path = arg(0)
     if (path.startsWith(ROOT)) return err(`cannot set a quota under the path: ${ROOT}`)
+
     const { key, bits, min, error } = kinds[letter]
     const limit = parseLimit(options.flags.get(letter)!, bits)
     if (limit === undefined)
       return err('NumberFormatException happens when parsing the option value')
     if (limit < min) return err(error)
+
     await refuseNested(zk, path)
     const limits = await setLimit(zk, path, key, limit)
     const stats = await readTrack(zk, `${ROOT}${path}/${STATS}`)
@@ -141,12 +143,14 @@ async function setLimit(zk: ZooKeeper, path: string, key: string, limit: bigint)
     await zk.setData(node, formatTrack(limits))
     return limits
   }
+
   const limits = new Map(
     Object.values(kinds).map((kind) => [kind.key as string, kind.key === key ? limit : -1n]),
   )
   const names = path.split('/').slice(1)
   for (let i = 1; i <= names.length; i++)
     await createIfMissing(zk, `${ROOT}/${names.slice(0, i).join('/')}`)
+
   await zk.create(node, { data: formatTrack(limits) })
   await zk.create(`${ROOT}${path}/${STATS}`, { data: 'count=0,bytes=0' })
   return limits

@@ -1,5 +1,6 @@
 /** Commands that read: ls, get, stat, getAcl, getAllChildrenNumber, getEphemerals. */
 import { isKeeperError, KeeperError, KeeperErrorCode, type Stat } from '../../index.ts'
+import { ascending } from '../../kernel/index.ts'
 import { formatAclEntry, formatStat } from './acl.ts'
 import type { Command, CommandContext } from './command.ts'
 import { hexDump } from './hex-dump.ts'
@@ -13,12 +14,14 @@ export const ls: Command = {
     const { options, answer } = context
     if (options.flags.has('?'))
       answer({}, 'usage: ls [options] path\n -?   help\n -R   recurse\n -s   stat\n -w   watch')
+
     const path = context.arg(0)
     if (options.flags.has('R')) {
       await read(context, 'getData', path)
       const paths = [path, ...(await pathsBelow(path, (at) => read(context, 'getChildren', at)))]
       return answer({ paths }, paths)
     }
+
     const { children, stat } = await read(
       context,
       'getChildren',
@@ -67,13 +70,11 @@ export const get: Command = {
       context.arg(0),
       options.args.length > 1 ? 'get' : undefined,
     )
+
     const bytes = data ?? new TextEncoder().encode('null')
     const base64 = options.flags.has('b')
-    const text = options.flags.has('x')
-      ? hexDump(bytes)
-      : base64
-        ? base64Of(bytes)
-        : new TextDecoder().decode(bytes)
+    const text = formatData(bytes, options.flags)
+
     answer(
       { ...(base64 && data !== null ? { base64: base64Of(data) } : dataFields(data)), stat },
       text,
@@ -153,6 +154,7 @@ async function read<Name extends Read>(
         `Please use '${old === 'get' ? 'get [-s]' : old} [-w] path' instead.`,
     )
   }
+
   const watch = options.flags.has('w') || old !== undefined
   const result = (await zk[name](path, { watch })) as {
     readonly watch?: Parameters<typeof onWatch>[0]
@@ -162,5 +164,11 @@ async function read<Name extends Read>(
 }
 
 function sorted(names: readonly string[]): readonly string[] {
-  return [...names].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0))
+  return [...names].sort(ascending)
+}
+
+function formatData(bytes: Uint8Array, flags: ReadonlyMap<string, string>): string {
+  if (flags.has('x')) return hexDump(bytes)
+  if (flags.has('b')) return base64Of(bytes)
+  return new TextDecoder().decode(bytes)
 }

@@ -22,8 +22,11 @@ export const create: Command = {
   async run({ zk, options, arg, answer, err }) {
     const mode = modeOf(options.flags)
     const ttl = ttlOf(options.flags.get('t'))
-    const [path, data, aclText] = [arg(0), options.args[1], options.args[2]]
+    const path = arg(0)
+    const data = options.args[1]
+    const aclText = options.args[2]
     const acl = aclText === undefined ? OPEN_ACL_UNSAFE : parseAcl(aclText, err)
+
     try {
       const created = await zk.create(path, { data: data ?? null, mode, acl, ttl })
       err(`Created ${created.path}`)
@@ -38,9 +41,11 @@ export const create: Command = {
 }
 
 function modeOf(flags: ReadonlyMap<string, string>): CreateModeName {
-  const [ephemeral, sequential, container, ttl] = ['e', 's', 'c', 't'].map((letter) =>
-    flags.has(letter),
-  )
+  const ephemeral = flags.has('e')
+  const sequential = flags.has('s')
+  const container = flags.has('c')
+  const ttl = flags.has('t')
+
   if (container && (ephemeral || sequential)) {
     throw new UsageError(
       '-c cannot be combined with -s or -e. Containers cannot be ephemeral or sequential.',
@@ -49,6 +54,7 @@ function modeOf(flags: ReadonlyMap<string, string>): CreateModeName {
   if (ttl) ttlOf(flags.get('t'))
   if (ttl && ephemeral) throw new UsageError('TTLs cannot be used with Ephemeral znodes')
   if (ttl && container) throw new UsageError('TTLs cannot be used with Container znodes')
+
   if (container) return 'CONTAINER'
   if (ephemeral) return sequential ? 'EPHEMERAL_SEQUENTIAL' : 'EPHEMERAL'
   if (ttl) return sequential ? 'PERSISTENT_SEQUENTIAL_WITH_TTL' : 'PERSISTENT_WITH_TTL'
@@ -124,6 +130,7 @@ export const setAcl: Command = {
       const { stat } = await zk.setACL(arg(0), acl, { version })
       return answer({ stat }, ...statLines(context, stat))
     }
+
     const failures: string[] = []
     for (const path of await listSubTree(zk, arg(0))) {
       await zk.setACL(path, acl, { version }).catch((error: unknown) => {

@@ -1,5 +1,6 @@
 /** The table of the shell's commands, and the messages for their errors. */
 import { InvalidPathError, isKeeperError, KeeperError } from '../../index.ts'
+import { ascending } from '../../kernel/index.ts'
 import type { Command } from './command.ts'
 import { config, reconfig } from './commands-config.ts'
 import { delquota, listquota, setquota } from './commands-quota.ts'
@@ -46,7 +47,7 @@ export const shellCommands: ReadonlyMap<string, string> = new Map([
 ])
 
 export function commandNames(): readonly string[] {
-  return [...commands.keys(), ...shellCommands.keys()].sort((a, b) => (a < b ? -1 : 1))
+  return [...commands.keys(), ...shellCommands.keys()].sort(ascending)
 }
 
 /** The list that `help` prints. */

@@ -7,6 +7,7 @@ import {
   type WatchedEvent,
   type ZooKeeper,
 } from '../../index.ts'
+import { ascending } from '../../kernel/index.ts'
 import type { ClientConfiguration } from '../../node/config/client-configuration.ts'
 import type { Command, CommandContext } from './command.ts'
 import { commands, explain, shellCommands, usageText } from './commands.ts'
@@ -137,17 +138,20 @@ export class Shell {
   private async process(words: readonly string[], at: number): Promise<void> {
     const [name, ...rest] = words
     if (name === undefined) throw new UsageError('No command entered')
+
     const command = commands.get(name)
     if (command !== undefined) return this.runOnServer(name, command, rest)
     if (!shellCommands.has(name)) {
       this.settings.err('Type help for the list of commands.')
       throw new CommandNotFound(`Command not found: Command not found ${name}`)
     }
+
     if (name === 'help') this.settings.err(usageText())
     if (name === 'history') this.printHistory(at)
     if (name === 'printwatches') this.switchWatches(rest[0])
     if (name === 'redo') await this.redo(rest[0], at)
     if (name === 'connect') await this.connect(rest[0] ?? this.server)
+
     const quits = name === 'quit' || name === 'exit'
     if (quits || name === 'close') await this.close()
     this.quit ||= quits
@@ -163,9 +167,11 @@ export class Shell {
       this.answer({ connected: false }, 'Not connected')
       return
     }
+
     const options = parseOptions(words, command.letters, command.words)
     const usage = new UsageError(`${name} ${command.usage}`)
     if (options.args.length < command.needs && !options.flags.has('?')) throw usage
+
     const context: CommandContext = {
       zk: this.zk,
       options,
@@ -255,7 +261,7 @@ export class Shell {
     try {
       const { children } = await this.zk.getChildren(slash === 0 ? '/' : word.slice(0, slash))
       const paths = children.map((child) => word.slice(0, slash + 1) + child)
-      return [paths.filter((path) => path.startsWith(word)).sort((a, b) => (a < b ? -1 : 1)), word]
+      return [paths.filter((path) => path.startsWith(word)).sort(ascending), word]
     } catch {
       return [[], word]
     }

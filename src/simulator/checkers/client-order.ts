@@ -23,20 +23,24 @@ export class ClientOrder implements Checker {
         { at: error.at, clients: [error.client] },
       )
     }
+
     const last = new Map<SessionId, Operation>()
     const seen = new Map<string, Zxid>()
     for (const operation of history.operations) {
       const { sessionId, outcome, zxid, request, answer } = operation
       if (outcome !== 'ok' && outcome !== 'failed') continue
+
       const before = last.get(sessionId)
       if (before !== undefined && zxid < before.zxid) return this.backwards(before, operation)
       last.set(sessionId, operation)
+
       if (outcome === 'failed' || answer.stat === undefined || !('path' in request)) continue
       const key = `${sessionId} ${answer.path ?? request.path}`
       if (answer.stat.mzxid < (seen.get(key) ?? 0n))
         return this.backwards(before ?? operation, operation)
       seen.set(key, answer.stat.mzxid)
     }
+
     return holds(this.name, `${history.sessions.size} sessions saw time go forward.`)
   }
 

@@ -50,6 +50,7 @@ export class CommittedOrder implements Checker {
     const copy = this.copyOf(host)
     const place = { at, host }
     this.decoded = null
+
     switch (fact.kind) {
       case 'elected':
         copy.leader = `s${fact.leader}`
@@ -132,6 +133,7 @@ export class CommittedOrder implements Checker {
   private restore(copy: Copy, zxid: Zxid, from: 'disk' | 'leader', place: Place): void {
     const upTo = (log: readonly Zxid[]) => log.filter((other) => other <= zxid)
     const endsHere = (log: readonly Zxid[]) => (log.at(-1) ?? 0n) === zxid || counterOf(zxid) === 0n
+
     if (from === 'leader') {
       copy.former = copy.log
       copy.log = upTo(this.copyOf(copy.leader).log)
@@ -141,6 +143,7 @@ export class CommittedOrder implements Checker {
       copy.former = []
     }
     copy.applied = copy.log.length
+
     if (endsHere(copy.log)) return
     this.fail(
       place,
@@ -155,12 +158,13 @@ export class CommittedOrder implements Checker {
     if (copy.applied > 0 && copy.log[copy.applied - 1]! >= zxid)
       return this.fail(place, [zxid], `applied ${formatId(zxid)} a second time.`)
     if (next === undefined) copy.log.push(zxid)
-    else if (next !== zxid)
+    else if (next !== zxid) {
       return this.fail(
         place,
         [zxid, next],
         `applied ${formatId(zxid)} where its log has ${formatId(next)}.`,
       )
+    }
     copy.applied++
     if (copy.serving) this.deliver(copy, copy.applied - 1, place)
   }
@@ -177,13 +181,11 @@ export class CommittedOrder implements Checker {
     place: Place,
   ): void {
     copy.applied = copy.log.filter((other) => other <= zxid).length
+
     const missing = this.committed.slice(copy.applied)
-    const lost =
-      role === 'standalone'
-        ? missing
-        : role === 'leader'
-          ? missing.filter((other) => epochOf(other) < epoch)
-          : []
+    let lost: Zxid[] = []
+    if (role === 'standalone') lost = missing
+    if (role === 'leader') lost = missing.filter((other) => epochOf(other) < epoch)
     if (lost.length > 0) {
       return this.fail(
         place,
@@ -192,6 +194,7 @@ export class CommittedOrder implements Checker {
         lost.map(formatId),
       )
     }
+
     for (let i = 0; i < copy.applied; i++) if (!this.deliver(copy, i, place)) return
   }
 

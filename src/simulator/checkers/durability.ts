@@ -60,6 +60,7 @@ export class Durability implements Checker {
         subjectOf(writes),
       )
     }
+
     const different = differences(audits)
     if (different.length > 0) {
       return violated(
@@ -68,6 +69,7 @@ export class Durability implements Checker {
         different,
       )
     }
+
     if (unasked.length > 0)
       return unknown(this.name, `${unasked.join(', ')} did not answer after the last restart.`)
     return holds(
@@ -89,6 +91,7 @@ export function expectationsOf(history: History): Map<string, Expectation> {
     }
     return expectation
   }
+
   for (const operation of history.operations) {
     const { request, outcome, answer, zxid } = operation
     if (!isWrite(operation) || !('path' in request) || isContended(request.path)) continue
@@ -114,17 +117,21 @@ function errorOf(
   const exists = read.error === 0
   if (!exists && read.error !== KeeperErrorCode.NONODE) return null
   if (isEphemeral) return null
+
   if (deleted !== null) {
     return exists && createdBefore(read, deleted.zxid)
       ? `${path} is there in spite of: ${formatOperation(deleted)}`
       : null
   }
+
   if (last === null) return null
   if (!exists)
     return maybeDeleted ? null : `${path} is missing in spite of: ${formatOperation(last)}`
+
   const mzxid = read.answer.stat?.mzxid ?? 0n
   if (mzxid < last.zxid)
     return `${path} is as of ${formatId(mzxid)}, before: ${formatOperation(last)}`
+
   const data = read.answer.data
   const written = 'data' in last.request ? fromUtf8(last.request.data) : ''
   if (mzxid === last.zxid && data && fromUtf8(data) !== written)

@@ -28,6 +28,7 @@ export class Ephemerals implements Checker {
   judge({ history, audits, sessionsOver }: FinishedRun): Verdict {
     const fault = errorIn(this.order.transactions())
     if (fault !== null) return violated(this.name, fault.sentence, [], { names: fault.paths })
+
     const created = new Map<string, Operation>()
     for (const operation of history.operations) {
       const { request, outcome, answer, sessionId, error } = operation
@@ -35,8 +36,9 @@ export class Ephemerals implements Checker {
         if (
           request.mode === CreateMode.EPHEMERAL ||
           request.mode === CreateMode.EPHEMERAL_SEQUENTIAL
-        )
+        ) {
           created.set(answer.path ?? '', operation)
+        }
       } else if (request.kind === 'exists' && error === KeeperErrorCode.NONODE) {
         const create = created.get(request.path)
         if (create?.sessionId === sessionId) {
@@ -48,6 +50,7 @@ export class Ephemerals implements Checker {
         }
       }
     }
+
     if (!sessionsOver)
       return unknown(this.name, 'No leader lasted long enough for all sessions to expire.')
     const left = [...audits.values()].flat().filter((read) => ownerOf(read) !== 0n)
@@ -59,6 +62,7 @@ export class Ephemerals implements Checker {
         { names: left.slice(0, 1).map(pathOf) },
       )
     }
+
     return holds(this.name, `All ${created.size} ephemeral znodes lived as long as their sessions.`)
   }
 }
@@ -72,6 +76,7 @@ function errorIn(
   for (const { header, txn } of transactions) {
     if ('path' in txn && isContended(txn.path)) continue
     const { clientId } = header
+
     if ((txn.kind === 'create' || txn.kind === 'create2') && txn.ephemeral) {
       if (ended.has(clientId)) {
         const session = formatId(clientId)

@@ -24,6 +24,7 @@ export class Epochs implements Checker {
   observe({ at, host, fact }: Observed): void {
     if (fact.kind !== 'established' && fact.kind !== 'epochWritten' && fact.kind !== 'ended') return
     const place = `${host} at ${at.toFixed(1)} ms`
+
     if (fact.kind === 'established') {
       const first = this.leaders.get(fact.epoch)
       if (first === undefined) {
@@ -36,14 +37,17 @@ export class Epochs implements Checker {
         )
       }
     }
+
     // A write that was in flight when the process ended may or may not be on the disk.
     if (fact.kind === 'ended') this.accepted.delete(host)
     if (fact.kind !== 'epochWritten') return
+
     const files = fact.file === 'acceptedEpoch' ? this.accepted : this.current
     const before = files.get(host) ?? -1n
     if (fact.epoch < before)
       this.fail(at, `${place} wrote ${fact.file} ${fact.epoch} over ${before}.`)
     files.set(host, fact.epoch)
+
     const accepted = this.accepted.get(host)
     if (fact.file === 'currentEpoch' && accepted !== undefined && fact.epoch > accepted) {
       this.fail(

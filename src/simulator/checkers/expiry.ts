@@ -55,21 +55,25 @@ export class Expiry implements Checker {
       (fault) =>
         fault.kind === 'pause' || (fault.kind === 'slowLink' && servers.includes(fault.other)),
     )
+
     let expired = 0
     for (const [sessionId, at] of this.ended) {
       const session = history.sessions.get(sessionId)
       if (session === undefined || asked.has(sessionId)) continue
       expired++
+
       if (delays.some((delay) => delay.at < at && delay.at + delay.lasts > at - session.timeout))
         continue
       const heard = session.heard.find(
         (time) => time > at - (session.timeout - ALLOWANCE) && time < at,
       )
       if (heard === undefined) continue
+
       // The silence was long enough. The client spoke again just before the expiry, but the leader
       // would only have learned that with its next ping.
       const before = session.heard.findLast((time) => time < heard)
       if (before !== undefined && at - before >= session.timeout) continue
+
       const evidence = [
         `${session.client} had an answer at ${heard.toFixed(1)} ms, ` +
           `the session was ended at ${at.toFixed(1)} ms`,
@@ -82,6 +86,7 @@ export class Expiry implements Checker {
         { at, clients: [session.client], names: [formatId(sessionId)] },
       )
     }
+
     for (const { sessionId, client, state, endedAt } of history.sessions.values()) {
       if (state !== 'expired' || this.ended.has(sessionId)) continue
       const evidence = [`${client} learned this at ${endedAt.toFixed(1)} ms`]
@@ -93,6 +98,7 @@ export class Expiry implements Checker {
         { at: endedAt, clients: [client], names: [formatId(sessionId)] },
       )
     }
+
     return holds(this.name, `${expired} sessions expired, none before its time.`)
   }
 }

@@ -53,6 +53,7 @@ export class KeptHistory implements Checker {
     const [first] = lost
     if (first === undefined)
       return holds(this.name, `${this.kept} truncated transactions were kept in other files.`)
+
     const lines = lost.map(({ host, at, zxid }) => `${host} at ${at.toFixed(1)} ms: ${zxid}`)
     const about = { at: first.at, names: [first.zxid] }
     return violated(

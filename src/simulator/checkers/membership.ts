@@ -24,6 +24,7 @@ export class Membership implements Checker {
       .flatMap(({ txn }) => (txn.kind === 'reconfig' ? [versionIn(txn.data)] : []))
     const last = changes.at(-1)
     if (last === undefined) return holds(this.name, 'The members have not changed.')
+
     const wrong: string[] = []
     for (const [server, answers] of audits) {
       const answer = answers.find(({ request }) => 'path' in request && request.path === MEMBERS)
@@ -38,6 +39,7 @@ export class Membership implements Checker {
         wrong,
       )
     }
+
     return holds(
       this.name,
       `All servers know the last of ${changes.length} changes of the members.`,

@@ -29,6 +29,7 @@ export class Restores implements Checker {
         { at },
       )
     }
+
     if (fact.kind !== 'restoreEnded' && fact.kind !== 'serving') return
     const member = this.ensemble.member(host)!
     const backup = backupOf(member)
@@ -38,11 +39,13 @@ export class Restores implements Checker {
       else this.failures++
       return
     }
+
     const before = this.successes.filter(({ epoch }) => epoch <= fact.epoch)
     const due = before.sort((a, b) => Number(a.epoch - b.epoch)).pop()
     // A backup whose restore reported no success may still have taken effect.
     const isOutdated = backup === null || before.some((earlier) => earlier.backup === backup)
     if (due === undefined || backup === due.backup || !isOutdated) return
+
     this.violation ??= violated(
       this.name,
       'A restore reported success, and was then undone.',

@@ -23,6 +23,7 @@ export class CleanShutdown implements Checker {
     const signalledAt = this.signalledAt.get(host)
     if (fact.kind === 'toldToStop') this.signalledAt.set(host, signalledAt ?? at)
     if (signalledAt === undefined) return
+
     const hasDone = (what: string) =>
       (this.failure ??= {
         host,
@@ -31,11 +32,13 @@ export class CleanShutdown implements Checker {
           `${host} received SIGTERM at ${signalledAt.toFixed(1)} ms ` +
           `and ${what} ${at.toFixed(1)} ms`,
       })
+
     if (fact.kind === 'serving') hasDone('began to serve at')
     // A process that was paused first handles the events from before the signal. It may begin to
     // serve then, provided that it stops again in the same turn.
     if (fact.kind === 'stoppedServing' && this.failure?.host === host && this.failure.at === at)
       this.failure = null
+
     if (fact.kind !== 'ended') return
     this.signalledAt.delete(host)
     this.stopped++
@@ -43,10 +46,11 @@ export class CleanShutdown implements Checker {
   }
 
   judge(_run: FinishedRun): Verdict {
-    if (this.failure !== null)
+    if (this.failure !== null) {
       return violated(this.name, 'A server did not stop after SIGTERM.', [this.failure.text], {
         at: this.failure.at,
       })
+    }
     return holds(this.name, `${this.stopped} servers stopped after SIGTERM.`)
   }
 }

@@ -55,6 +55,7 @@ export class Stability implements Checker {
   judge({ history, servers, faults, healedAt }: FinishedRun): Verdict {
     if (!faults.every(isBenign))
       return skipped(this.name, 'This run has faults that may disturb the whole ensemble.')
+
     const serving = new Set<string>()
     let leader: string | null = null
     let wholeAt = Number.POSITIVE_INFINITY
@@ -73,6 +74,7 @@ export class Stability implements Checker {
       if (leads) leader = host
       if (serving.size === servers.length) wholeAt = Math.min(wholeAt, at)
     }
+
     const slow = this.starts.find(({ host, at, until }) => {
       const end = Math.min(until, healedAt)
       return end - at - hangingTime(faults, host, at, end) > JOIN_TIMEOUT
@@ -85,6 +87,7 @@ export class Stability implements Checker {
         { at: slow.at + JOIN_TIMEOUT },
       )
     }
+
     const answered = history.operations.filter(
       ({ invokedAt, endedAt }) => invokedAt > wholeAt && endedAt < healedAt,
     )
@@ -96,6 +99,7 @@ export class Stability implements Checker {
         late,
       )
     }
+
     return holds(
       this.name,
       `One leader, and ${answered.length} requests, none of which waited long.`,

@@ -49,9 +49,11 @@ export class SyncedReads implements Checker {
     const highest: Zxid[] = []
     for (const { zxid } of acknowledged)
       highest.push(zxid > (highest.at(-1) ?? 0n) ? zxid : highest.at(-1)!)
+
     /** For each session, the zxid that its reads must have reached since its last sync. */
     const dues = new Map<SessionId, Zxid>()
-    let [syncs, replaced] = [0, 0]
+    let syncs = 0
+    let replaced = 0
     const answers = history.operations.filter(
       ({ outcome }) => outcome === 'ok' || outcome === 'failed',
     )
@@ -64,6 +66,7 @@ export class SyncedReads implements Checker {
         if (zxid < due && this.wasReplaced(operation, epochOf(due))) replaced++
         else dues.set(sessionId, due)
       }
+
       const due = dues.get(sessionId) ?? 0n
       if (zxid >= due) continue
       const evidence = [`due: ${formatId(due)}`, operation]
@@ -73,6 +76,7 @@ export class SyncedReads implements Checker {
         evidence,
       )
     }
+
     const exception =
       replaced > 0 ? `, but for ${replaced} answered under a leader that had been replaced` : ''
     return holds(this.name, `${syncs} syncs were up to date${exception}.`)

@@ -37,6 +37,7 @@ export class Watches implements Checker {
 
   judge({ history }: FinishedRun): Verdict {
     const watches = history.watches.filter((watch) => !isContended(pathOf(watch)))
+
     // A contending client may watch both the data and the children of a znode. After a move, it
     // rightly gets two events for one deletion, and has no watch left for the second.
     const [stray] = history.strayEvents
@@ -48,9 +49,11 @@ export class Watches implements Checker {
         { at: stray.at, clients: [stray.client] },
       )
     }
+
     const tree = new TreeHistory(this.order.transactions())
     const replies = answersBySession(history)
-    let [fired, missed] = [0, 0]
+    let fired = 0
+    let missed = 0
     for (const watch of watches) {
       const { read, event } = watch
       const path = pathOf(watch)
@@ -59,22 +62,27 @@ export class Watches implements Checker {
         replies.get(read.sessionId) ?? [],
         Math.min(event?.place ?? Number.POSITIVE_INFINITY, watch.forgottenAt),
       )
+
       if (event !== null) {
         fired++
         if (change === undefined || event.path !== path) return this.groundless(watch)
       }
+
       if (
         change === undefined ||
         seen === undefined ||
         seen.place < read.place ||
         seen.zxid < change
-      )
+      ) {
         continue
+      }
       if (isWithoutTrace(read, seen, tree)) missed++
       else return this.late(watch, change, seen)
     }
+
     const disorder = this.judgeOrder(watches, tree)
     if (disorder !== null) return disorder
+
     const gap =
       missed > 0 ? `, and ${missed} missed a znode that came and went between two connections` : ''
     return holds(

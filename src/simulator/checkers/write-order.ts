@@ -27,6 +27,7 @@ export class WriteOrder implements Checker {
       }
       byZxid.set(write.zxid, write)
     }
+
     // No write may have ended before a write with a lower zxid was sent.
     let latest: Operation | null = null
     for (const write of writes.sort((a, b) => Number(a.zxid - b.zxid))) {
@@ -39,6 +40,7 @@ export class WriteOrder implements Checker {
       }
       if (latest === null || write.invokedAt > latest.invokedAt) latest = write
     }
+
     return holds(this.name, `${writes.length} writes are in one order that agrees with real time.`)
   }
 }

@@ -93,6 +93,7 @@ export class Draft {
       .map(({ rank }) => rank)
     let rank = 0
     while (taken.includes(rank)) rank++
+
     const link: Link = {
       learner,
       leader,

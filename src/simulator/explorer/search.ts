@@ -59,8 +59,10 @@ export function explore<State, Move>(
   const marks = new Map<string, number>()
   const ways = new Predecessors()
   let layer: (readonly [State, number])[] = [[model.initial, 0]]
-  let [steps, depth] = [0, 0]
+  let steps = 0
+  let depth = 0
   const summary = () => ({ states: seen.size, steps, depth, marks })
+
   while (layer.length > 0) {
     const next: (readonly [State, number])[] = []
     for (const [state, number] of layer) {
@@ -73,6 +75,7 @@ export function explore<State, Move>(
           const way = formatPath(model, [...ways.to(number), index])
           return { ...summary(), exhausted: false, breach: { ...taken.breach, way } }
         }
+
         const key = model.keyOf(taken.state)
         if (seen.has(key)) continue
         seen.add(key)
@@ -80,10 +83,12 @@ export function explore<State, Move>(
       }
       if (seen.size >= limit) return { ...summary(), exhausted: false, breach: null }
     }
+
     if (next.length > 0) depth++
     layer = next
     onLayer?.(depth, seen.size)
   }
+
   return { ...summary(), exhausted: true, breach: null }
 }
 
@@ -96,7 +101,8 @@ class Predecessors {
   /** Returns the number of the new state. */
   add(from: number, move: number): number {
     if (this.count === this.from.length) {
-      const [olderFrom, olderMove] = [this.from, this.move]
+      const olderFrom = this.from
+      const olderMove = this.move
       this.from = new Uint32Array(2 * this.count)
       this.move = new Uint16Array(2 * this.count)
       this.from.set(olderFrom)

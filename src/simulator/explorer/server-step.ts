@@ -168,6 +168,7 @@ class ServerStep {
     }
     server.leading = createLeader(settings)
     this.bugs.leader?.begin?.(server.leading)
+
     const logFrom = history[inSnapshot]?.zxid ?? null
     this.step({
       kind: 'lead',
@@ -189,6 +190,7 @@ class ServerStep {
       ...LIMITS,
     })
     this.bugs.learner?.begin?.(server.following)
+
     this.step({
       kind: 'follow',
       leader,
@@ -238,9 +240,11 @@ class ServerStep {
       left: { logged, reload },
     })
     this.afterwards = []
+
     if (following !== null) this.outputs.push({ kind: 'close', connection: TO_LEADER })
     for (const connection of leading?.learners.keys() ?? [])
       this.outputs.push({ kind: 'close', connection })
+
     checkNoProtocolError(server, 'ends its role', reason)
   }
 
@@ -262,6 +266,7 @@ class ServerStep {
     if (task === undefined) return
     const { disk } = this.server
     this.server.tasks = rest
+
     if (task.kind === 'takeSnapshot') {
       const { history, position } = task
       this.replaceHistory(history, position, history.length)

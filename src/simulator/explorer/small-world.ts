@@ -52,6 +52,7 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
       ...this.initial,
       left: { writes: left.writes + writes, crashes: 0, cuts: 0, elections: 1 },
     }
+
     state = this.take(state, { kind: 'step', server: 2, input: { kind: 'lead' } }).state
     for (const server of [0, 1]) {
       state = this.take(state, {
@@ -60,10 +61,12 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
         input: { kind: 'follow', leader: 3n as Sid },
       }).state
     }
+
     const next = () =>
       this.moves(state).find(isCalm) ??
       this.moves(state).find((move) => state.left.writes > left.writes && isProposal(move))
     for (let move = next(); move !== undefined; move = next()) state = this.take(state, move).state
+
     this.initial = { ...state, left }
     return this
   }
@@ -140,10 +143,12 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
     const { left } = state
     const { role, unflushed, tasks, leading, following } = this.server(state, server)
     const step = (input: Input) => moves.push({ kind: 'step', server, input })
+
     if (unflushed.length > 0) step({ kind: 'flush' })
     if (tasks.length > 0) step({ kind: 'operate' })
     if (role === 'DOWN') step({ kind: 'start' })
     else if (left.crashes > 0) step({ kind: 'crash' })
+
     if (role === 'LOOKING') {
       if (left.elections > 0) step({ kind: 'lead' })
       for (const [other, sid] of SIDS.entries())
@@ -193,11 +198,13 @@ export class SmallWorld implements Model<SmallWorldState, SmallWorldMove> {
     output: Exclude<Output, { readonly kind: 'send' | 'close' }>,
   ): void {
     if (draft.breach !== null) return
+
     const has = ({ disk }: SmallServer, txn: EncodedTxn) =>
       disk.history.some(({ bytes }) => bytes === txn.bytes)
     const isOnQuorum = (txn: EncodedTxn) =>
       2 * draft.servers.filter((number) => has(this.catalogue.server(number), txn)).length >
       SIDS.length
+
     if (output.kind === 'leads') draft.marks.push(...this.inheritance(draft, output.history))
     const judged = judge(draft.record, { output, sid: SIDS[server]!, isOnQuorum })
     if ('promise' in judged) draft.breach = judged

@@ -1,5 +1,5 @@
 /** Copies the state of a machine, and serializes it so that equal states have equal keys. */
-import { hexOf, type Sid } from '../../kernel/index.ts'
+import { ascending, hexOf, type Sid } from '../../kernel/index.ts'
 
 /**
  * The names of servers and connections in a key. Swapping two names gives a symmetric state's key.
@@ -34,8 +34,10 @@ export function copyState<T>(value: T, copies = new Map<object, unknown>()): T {
   if (typeof value !== 'object' || value === null) return value
   const known = copies.get(value)
   if (known !== undefined) return known as T
+
   const copy = emptyLike(value)
   copies.set(value, copy)
+
   if (value instanceof Map) {
     for (const [key, item] of value)
       (copy as Map<unknown, unknown>).set(key, copyState(item, copies))
@@ -62,15 +64,17 @@ export function textOf(value: unknown, naming: Naming, key = ''): string {
   }
   if (typeof value !== 'object' || value === null)
     return typeof value === 'function' ? '' : String(value)
+
   if (value instanceof Uint8Array) return hexOf(value)
   if (value instanceof Map) {
     const entries = [...value].map(([name, item]) => naming.connection(name) + textOf(item, naming))
-    return `{${entries.sort(byText)}}`
+    return `{${entries.sort(ascending)}}`
   }
   if (value instanceof Set)
-    return `{${[...value].map((item) => textOf(item, naming, key)).sort(byText)}}`
+    return `{${[...value].map((item) => textOf(item, naming, key)).sort(ascending)}}`
   if (Array.isArray(value)) return `[${value.map((item) => textOf(item, naming, key))}]`
   if ('toArray' in value) return textOf((value as { toArray(): unknown[] }).toArray(), naming, key)
+
   const fields = Object.entries(value).filter(([name]) => !LEFT_OUT.has(name))
   return `(${fields.map(([name, item]) => textOf(item, naming, name)).join(' ')})`
 }
@@ -79,8 +83,4 @@ function emptyLike(value: object): object {
   if (Array.isArray(value)) return []
   if (value instanceof Map) return new Map()
   return value instanceof Set ? new Set() : Object.create(Object.getPrototypeOf(value))
-}
-
-function byText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }

@@ -93,6 +93,7 @@ export class Catalogue {
       key[place] = text & 0x7fff
       key[place + 1] = text >> 15
     }
+
     const inOrder =
       links.length < 2 ? links : links.toSorted((a, b) => placeOf(a, names) - placeOf(b, names))
     for (const {

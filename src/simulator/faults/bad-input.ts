@@ -39,6 +39,7 @@ export function flood({ world }: Ensemble, { address }: Member, reads: number): 
       { kind: 'send', connection, bytes: greetingAndReads(reads) },
     ]
   }
+
   world.add({ name, address: clientAddress(name), machine: 'flood', boot: () => ({ step }) })
   world.start(name)
   return () => world.crash(name, 'kill')

@@ -21,6 +21,7 @@ export function drawFaults({ options, members, faultRandom: random }: Ensemble):
   const names = members.map(({ name }) => name)
   if (gentle) return drawBenign(options.duration, interval, names, random)
   if (kinds.length === 0) return faults
+
   const others = [...names, ...Array.from({ length: options.clients }, (_, i) => `c${i + 1}`)]
   for (
     let at = 1000 + random.below(3000);
@@ -104,6 +105,7 @@ const NOTICED_AFTER: Millis = 1000
 export function heal(ensemble: Ensemble): void {
   const { world, members } = ensemble
   ensemble.dismissAdministrator()
+
   // A process that is running now may still exit because of an earlier fault, which it has not
   // noticed yet. A process that starts from now on must not exit.
   const ofBefore = new Set(members.map(({ name }) => name).filter((name) => world.isUp(name)))
@@ -111,6 +113,7 @@ export function heal(ensemble: Ensemble): void {
     if (ofBefore.delete(host))
       world.plan(world.now + NOTICED_AFTER, () => startRepaired(ensemble, host))
   }
+
   world.network.heal()
   for (const { name } of members) {
     world.diskOf(name).heal()
@@ -137,6 +140,7 @@ function draw(
   const lasts = 100 + random.below(random.below(4) === 0 ? 15_000 : 3000)
   const outage: Outage = random.below(2) === 0 ? 'kill' : 'power'
   const span = { at, lasts }
+
   switch (kind) {
     case 'crash':
       return { kind, ...span, server: victim(), outage }
@@ -216,6 +220,7 @@ function begin(ensemble: Ensemble, fault: Fault): (() => void) | null {
   const { world } = ensemble
   const server = 'server' in fault ? resolve(ensemble, fault.server) : ''
   if (server === null) return null
+
   switch (fault.kind) {
     case 'crash':
       world.crash(server, fault.outage)
@@ -335,6 +340,7 @@ function partition(
   const inside = new Set(servers.flatMap((victim) => resolve(ensemble, victim) ?? []))
   const outside = ensemble.members.map(({ name }) => name).filter((name) => !inside.has(name))
   if (clients) outside.push(...ensemble.load.map(({ name }) => name))
+
   const ways: [string, string][] = []
   for (const a of inside) {
     for (const b of outside) {
@@ -343,6 +349,7 @@ function partition(
       if (breaks) network.breakConnections(a, b)
     }
   }
+
   for (const [from, to] of ways) network.block(from, to)
   return () => {
     for (const [from, to] of ways) network.unblock(from, to)

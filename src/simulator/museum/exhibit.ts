@@ -86,7 +86,8 @@ export function searchOptions(
   const random = new Prng(seed ^ 0xa_3a5e_0b5en)
   const kinds = Array.from({ length: 1 + random.below(4) }, () => random.pick(faults))
   const interval = random.pick([400, 1000, 2000])
-  const [servers, observers] = [random.pick([3, 3, 5]), random.pick([0, 0, 1])]
+  const servers = random.pick([3, 3, 5])
+  const observers = random.pick([0, 0, 1])
   const pace = { thinkMax: random.pick([0, 10, 50]), restMax: random.pick([200, 1000]) }
   const world = variedOptions(seed, {
     servers,
@@ -95,6 +96,7 @@ export function searchOptions(
     duration: 20_000,
     faults: { kinds, interval },
   })
+
   const { disk } = world
   return {
     ...world,

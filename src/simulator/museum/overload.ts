@@ -120,6 +120,7 @@ export const hastyExhibits: readonly Exhibit[] = [
 function snapshotBesideCut(peer: Peer): void {
   const { store, database } = peer
   let begun: DiskEffect | null = null
+
   const truncate = store.truncate.bind(store)
   store.truncate = (zxid, now) => {
     const serializer = new SnapshotSerializer(database, 'file')
@@ -134,6 +135,7 @@ function snapshotBesideCut(peer: Peer): void {
     }
     truncate(zxid, now)
   }
+
   const recover = store.recover.bind(store)
   store.recover = (now) => {
     if (begun !== null) peer.out.push(begun)
@@ -146,12 +148,14 @@ function snapshotBesideCut(peer: Peer): void {
 function oneWayToTheDisk({ store }: Peer): void {
   let busy = 0
   let waiting: (() => void)[] = []
+
   const disk = store['disk'].bind(store)
   store['disk'] = (task, effect) => {
     if (task === 'snapshot' && effect.token !== 0) busy++
     if (task === 'log' && busy > 0) waiting.push(() => disk(task, effect))
     else disk(task, effect)
   }
+
   const onDisk = store.onDisk.bind(store)
   store.onDisk = (token, result, now) => {
     if (store['tokens'].inward(token).task === 'snapshot') busy--

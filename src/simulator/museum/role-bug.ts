@@ -75,10 +75,11 @@ export function plant(peer: Peer, { leader, learner }: RoleBugs): void {
   const afterwards = new EndOfTurn(peer)
   if (leader !== undefined)
     onRole(peer, 'leader', (role) => plantIn(role as unknown as PublicLeading, leader, afterwards))
-  if (learner !== undefined)
+  if (learner !== undefined) {
     onRole(peer, 'learner', (role) =>
       plantIn(role as unknown as PublicFollowing, learner, afterwards),
     )
+  }
 }
 
 function plantIn<State, Event, Effect extends { readonly kind: string }>(
@@ -111,15 +112,18 @@ function rewriteEffects<Event, Effect>(
   const step = role.step.bind(role)
   const carryOut = role.carryOut.bind(role)
   let collected: Effect[] | null = null
+
   role.carryOut = (effect, now) => {
     if (collected === null) carryOut(effect, now)
     else collected.push(effect)
   }
+
   role.step = (event, now) => {
     const effects: Effect[] = []
     collected = effects
     step(event, now)
     collected = null
+
     for (const effect of rewrite(effects)) {
       if (role.over) return
       carryOut(effect, now)

@@ -99,6 +99,7 @@ export function parseAction(line: string): Action {
       `‘${line}’: there is no action ‘${verb}’. There are ${Object.keys(WORDS).join(', ')}`,
     )
   }
+
   const names = WORDS[verb as Verb]
   const words = [...rest.slice(0, names.length - 1), rest.slice(names.length - 1).join(' ')]
   const action: Record<string, string | number> = { at, do: verb }
@@ -108,19 +109,23 @@ export function parseAction(line: string): Action {
 
 function valueOf(line: string, name: string, word: string): string | number {
   if (name === 'data') return word
+
   if (name === 'path') {
     if (/^\/\S*$/.test(word) && !/\/\/|.\/$/.test(word)) return word
     throw new ActionError(`‘${line}’: a path such as /seat-1 is wanted, not ‘${word}’`)
   }
+
   if (name === 'times') {
     const times = Number(word)
     if (times > 0 && times <= 10_000) return times
     throw new ActionError(`‘${line}’: a number from 1 to 10000 is wanted, not ‘${word}’`)
   }
+
   if (name === 'servers') {
     if (word.split(',').every((server) => NAME.test(server))) return word
     throw new ActionError(`‘${line}’: expected servers such as s4,s5, not ‘${word}’`)
   }
+
   if (NAME.test(word)) return word
   throw new ActionError(
     `‘${line}’: the name of a ${name === 'client' ? 'client' : 'server'} is missing`,

@@ -91,8 +91,9 @@ export class ManualClient implements Workload {
     if (
       watching === null ||
       !this.history.watches.some(({ read, event }) => read === watching && event !== null)
-    )
+    ) {
       return false
+    }
     attempt.watching = null
     return true
   }
@@ -148,6 +149,7 @@ function formatOutcome(request: ClientRequest, { outcome, answer, error }: Opera
       ? 'has closed its session'
       : 'does not know whether its session is closed'
   }
+
   const path = answer.path ?? request.path
   const isRead =
     request.kind === 'exists' ||
@@ -167,6 +169,7 @@ function formatOutcome(request: ClientRequest, { outcome, answer, error }: Opera
       `${path}`
     )
   }
+
   switch (request.kind) {
     case 'create':
       return `is told that ${path} is created`

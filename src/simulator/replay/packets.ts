@@ -56,11 +56,13 @@ export class Packets {
     const event = step.event as Bytes
     if (event.kind === 'start') this.startAgain(host, at)
     if (event.kind === 'accepted') this.join(host, step.event as Accepted)
+
     const other = this.others.get(`${host} ${event.connection}`)
     if (event.kind === 'data' && other !== undefined) this.arrive(other, event.bytes.length, at)
     // The other side has closed first, so it reads no more either.
     if (event.kind === 'closed')
       for (const end of [other, `${host} ${event.connection}`]) this.lose(end, at)
+
     this.conversation.observe({ ...step, effects: [] })
     for (const effect of step.effects as readonly Bytes[]) {
       const messages = this.conversation.observe({

@@ -178,6 +178,7 @@ function pictureOf(server: unknown): Omit<ServerSnapshot, 'at' | 'host' | keyof 
     watches: 0,
   }
   if (!(server instanceof Peer)) return { role: 'down', ...nothing }
+
   const { peerState, zabState, mode, epochs, lastZxid, leading, lists, globalSessions, tree } =
     server.describe()
   const role = ROLES.find(([beginning]) => peerState.startsWith(beginning))?.[1] ?? 'starting'

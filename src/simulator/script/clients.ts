@@ -68,6 +68,7 @@ export class Clients {
       note: (note) => process.note(note),
       dataOf: sim.runtime.dataOf,
     }
+
     const limited = this.limitRetries(process)
     const around: AroundRequest = (request, send) => {
       if (sim.isAbandoned && !isProgram) return never()
@@ -76,6 +77,7 @@ export class Clients {
       )
       return sim.waits.track(isProgram ? name : SCRIPT, `for the reply to ${request}`, reply)
     }
+
     const { address } = first ?? this.place(name, options.servers)
     const zk = createClientAt(host, options, address, around)
     return zk
@@ -134,10 +136,11 @@ export class Clients {
       this.serverAt(host, port),
     )
     const known = servers.filter((server) => given.includes(server))
-    if (known.length === 0)
+    if (known.length === 0) {
       throw new Error(
         `${connectString} is not in the simulation: give createClient sim.connectString`,
       )
+    }
     const program = programs.get(name)
     const index = [...(program ? programs : processes).keys()].indexOf(name)
     const shift = Number(BigInt.asUintN(32, ensemble.options.seed - 1n))

@@ -100,7 +100,8 @@ export class Injector implements Interceptor {
     port: number,
     handlers: ConnectionHandlers,
   ): ClientConnection {
-    const [program, server] = [process.name, hostAt(host)]
+    const program = process.name
+    const server = hostAt(host)
     const only = this.confined.get(program)
     if (only !== undefined && this.sim.now < only.until && server !== only.server) {
       const close = process.setTimer(REFUSAL, () => handlers.closed('connection refused'))

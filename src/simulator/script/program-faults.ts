@@ -134,6 +134,7 @@ export const PROGRAM_FAULTS: Readonly<Record<FaultName, Kind>> = {
       const lagging =
         learners[Number(BigInt.asUintN(32, sim.ensemble.options.seed - 1n)) % learners.length]
       if (leader === undefined || lagging === undefined) return null
+
       // The lag begins exactly at this request: what is already in flight, such as the session of
       // another program, gets time to arrive.
       const { network } = sim.ensemble.world

@@ -73,9 +73,11 @@ export class SearchFailure extends Error {
       doubt === null ? adviceOn(run) : DOUBTS[doubt],
     ]
     super(paragraphs.filter((text) => text !== '').join('\n\n'), { cause })
+
     this.repeat = formatPlan(run)
     this.faults = faults
     this.excerpt = excerpt
+
     // The frames of the search would hide the line that has failed.
     const frames = cause instanceof StuckError ? [] : (stack.match(/^ +at .*$/gm) ?? [])
     this.stack = [`${this.name}: ${this.message}`, ...frames].join('\n')

@@ -78,6 +78,7 @@ export class Simulator extends Controls implements Simulation {
   /** Starts the servers, and runs the script once they serve. Throws {@link StuckError}. */
   async play<T>(script: (sim: this) => Promise<T>): Promise<T> {
     for (const { name } of this.ensemble.founders) this.ensemble.world.start(name)
+
     await this.runtime
       .enter(this.script, async () => {
         this.when(() => this.areServing())
@@ -88,6 +89,7 @@ export class Simulator extends Controls implements Simulation {
           .then((value) => {
             this.outcome ??= { value }
           }, this.script.fail)
+
         const isRunning = () => {
           for (const check of this.checks) check()
           return this.outcome === null
@@ -97,6 +99,7 @@ export class Simulator extends Controls implements Simulation {
           await this.loop.runWhile(isRunning, this.timeLimit)
       })
       .finally(() => this.runtime.endRun?.())
+
     if (this.outcome === null) throw new StuckError(this.whoWaits())
     if ('error' in this.outcome) throw this.outcome.error
     return this.outcome.value as T
@@ -139,6 +142,7 @@ export class Simulator extends Controls implements Simulation {
   ): Promise<T | undefined> {
     expectArgument(typeof main === 'function', 'program', 'an async function', main)
     if (this.isAbandoned) return never()
+
     const { promise, resolve } = withResolvers<T | undefined>()
     const program = new Program(
       this,
@@ -150,6 +154,7 @@ export class Simulator extends Controls implements Simulation {
       },
       () => this.script.post(() => resolve(undefined)),
     )
+
     this.addHost(name, (process) => program.start(process))
     this.programs.set(name, program)
     return promise
@@ -191,6 +196,7 @@ export class Simulator extends Controls implements Simulation {
     // A session that a program has lost keeps its ephemeral znodes until the leader expires it.
     const quietTime = () =>
       Math.max(this.clients.longestTimeout, 2 * tickTime) + 2 * tickTime + REACTION
+
     let quietSince = this.now
     this.awaitsRecovery = true
     return this.until(() => {
@@ -199,6 +205,7 @@ export class Simulator extends Controls implements Simulation {
         quietSince = faultsEnd
         this.timeLimit += quietTime()
       }
+
       const isWhole =
         this.currentLeader !== undefined &&
         this.servers.every(({ isRunning, mode }) => !isRunning || mode !== null)
@@ -258,6 +265,7 @@ export class Simulator extends Controls implements Simulation {
     expectArgument(isName, 'name', "a word such as 'worker-1'", name)
     if (world.has(name))
       throw new RangeError(`the name ${name} is taken: each process needs its own`)
+
     const random = this.random.split()
     const boot = () => {
       const process = new Process(name, this.loop, random)
@@ -265,6 +273,7 @@ export class Simulator extends Controls implements Simulation {
       onStart?.(process)
       return process
     }
+
     world.add({ name, address: clientAddress(name), machine: 'client', boot })
     world.start(name)
     return this.processes.get(name)!
@@ -282,6 +291,7 @@ export class Simulator extends Controls implements Simulation {
     const post = (task: () => void) => void this.loop.tasks.push(task)
     const newHost = () => this.addHost(`client.${this.processes.size + 1}`)
     let socketHost: Process | undefined
+
     return {
       name: SCRIPT,
       now: () => ({ elapsed: this.now, wall: WORLD_BEGINS + Math.floor(this.now) }),
@@ -324,8 +334,11 @@ export class Simulator extends Controls implements Simulation {
     const lines = [...waits.pendingOf(SCRIPT), ...programs, ...crashLoops]
     if (lines.length === 0) lines.push(this.hasBegun ? waits.lastOf(SCRIPT) : NOT_BEGUN)
 
-    const stateOf = ({ name, mode, isRunning }: ServerControls) =>
-      `${name} ${isRunning ? (world.isPaused(name) ? 'paused' : (mode ?? 'not serving')) : 'down'}`
+    const stateOf = ({ name, mode, isRunning }: ServerControls) => {
+      if (!isRunning) return `${name} down`
+      if (world.isPaused(name)) return `${name} paused`
+      return `${name} ${mode ?? 'not serving'}`
+    }
     return [
       `still waiting after ${Math.round(this.now / 1000)} simulated seconds (the option timeLimit)`,
       ...lines,
@@ -349,6 +362,7 @@ function ensembleOf(options: SimulatorOptions): Ensemble {
     'a whole number',
     seed,
   )
+
   const settings = {
     tickTime,
     minSessionTimeout: 2 * tickTime,

@@ -70,12 +70,14 @@ export class ClientTalk {
       const { timeOut, sessionId } = ConnectResponse.read(reader)
       return timeOut > 0 ? { kind: 'connected', sessionId } : { kind: 'expired' }
     }
+
     const { xid, zxid, err } = ReplyHeader.read(reader)
     if (xid === XID_PING) return { kind: 'pong' }
     if (xid === XID_NOTIFICATION) {
       const { type, path } = WatcherEvent.read(reader)
       return { kind: 'event', type: eventNames.get(type) ?? `${type}`, path: `${path}` }
     }
+
     const type = this.asked.get(xid)
     this.asked.delete(xid)
     const header = { kind: 'reply', xid, zxid, err } as const
@@ -91,6 +93,7 @@ export function opNameOf(type: number): string {
 function operationOf(type: number, reader: JuteReader): TracedOperation {
   const op = opNameOf(type)
   if (PATHLESS.has(type)) return { op }
+
   const read = <T>(codec: Codec<T>) => codec.read(reader)
   if (READS.has(type)) {
     const { path, watch } = read(PathWatchRequest)

@@ -76,6 +76,7 @@ export class Conversation implements Listener {
         talk,
       })
     }
+
     const messages: Message[] = []
     for (const effect of step.effects as readonly Effect[]) {
       if (effect.kind === 'connect') {
@@ -135,7 +136,8 @@ function packets(bytes: Uint8Array): Described[] {
     if (length < 0) break
     const packet = QuorumPacket.read(new JuteReader(bytes, at))
     if (packet.kind === 'UNKNOWN') break
-    const [text, fields] = [formatPacket(packet), fieldsOf(packet)]
+    const text = formatPacket(packet)
+    const fields = fieldsOf(packet)
     found.push({ name: packet.kind, text, fields, record: recordOf(packet) })
     if (packet.kind === 'SNAP') break
     at += length
@@ -183,6 +185,7 @@ function fieldsOf({ kind, zxid, data }: QuorumPacket): Fields {
   }
   if (data === null || (kind !== 'PROPOSAL' && kind !== 'INFORM'))
     return data === null ? fields : { ...fields, data: `${data.length} bytes` }
+
   const { header, txn } = decodeTransaction(data)
   return {
     ...fields,

@@ -60,10 +60,12 @@ export class Narrator {
     const { hosts, shows } = this.options
     const event = step.event as { readonly kind: string }
     const messages = this.listener.observe(step)
+
     if (event.kind === 'start' && hosts.includes(step.host))
       lines.push(...this.line(step.at, step.host, null, `${step.host} starts`))
     for (const note of step.notes)
       if (hosts.includes(step.host)) lines.push(...this.line(step.at, step.host, null, note.text))
+
     for (const message of messages) {
       if (!hosts.includes(message.from) || !hosts.includes(message.to) || !shows(message)) continue
       lines.push(
@@ -102,7 +104,8 @@ export class Narrator {
       i === start ? '●' : '│',
       ...Array.from({ length: this.lane - 1 }, () => ' '),
     ])
-    const [left, right] = [Math.min(start, end) * this.lane, Math.max(start, end) * this.lane]
+    const left = Math.min(start, end) * this.lane
+    const right = Math.max(start, end) * this.lane
     for (let i = left + 1; i < right; i++) cells[i] = '─'
     if (end > start) cells[right - 1] = lost ? '✗' : '▶'
     if (end < start) cells[left + 1] = lost ? '✗' : '◀'

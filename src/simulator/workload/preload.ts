@@ -58,6 +58,7 @@ function snapshotOf({ znodes, size, sessions, ephemerals, sessionTimeout }: Plan
       ephemeral: clientId !== 0n,
       parentCVersion: -1,
     })
+
   create(0n, FOLDER, null)
   for (let i = 0; i < znodes; i++)
     create(0n, plantedPath(i), new Uint8Array(size).fill(1 + (i % 250)))
@@ -66,6 +67,7 @@ function snapshotOf({ znodes, size, sessions, ephemerals, sessionTimeout }: Plan
     apply(id, OpCode.createSession, { kind: 'createSession', timeOut: sessionTimeout })
     for (let k = 0; k < ephemerals; k++) create(id, `${FOLDER}/of-${i}-${k}`, null)
   }
+
   database.lastProcessedZxid = EPOCH
   const serializer = new SnapshotSerializer(database, 'file')
   const chunks: Uint8Array[] = []

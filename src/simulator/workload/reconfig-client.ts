@@ -96,8 +96,10 @@ export class Administrator implements HostedMachine {
       effects.push({ kind: 'close', connection: this.connection, reason: 'no answer' })
     if (this.isWorking && elapsed - this.since > HOPELESS) this.finish()
     if (this.orders.length === 0) return effects
+
     if (!this.isWorking) this.since = elapsed
     this.isWorking = true
+
     this.arrived = new ReceiveBuffer()
     this.greeted = false
     this.connection--
@@ -119,6 +121,7 @@ export class Administrator implements HostedMachine {
     if (length === undefined || this.arrived.length < 4 + length) return []
     this.arrived.skip(4)
     const frame = this.arrived.take(length)
+
     if (!this.greeted) {
       this.greeted = true
       if (!this.hasAsked) this.orders[0]?.onAsked()
@@ -132,6 +135,7 @@ export class Administrator implements HostedMachine {
         ),
       ]
     }
+
     const { xid, err } = decode(ReplyHeader, frame)
     if (xid !== 1) return this.read()
     if (!TRY_AGAIN.has(err)) this.finish()

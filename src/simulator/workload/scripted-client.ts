@@ -14,6 +14,7 @@ import {
   type WatchedEvent,
 } from '../../client/index.ts'
 import { type Millis, type Now, type Prng, type SessionId, utf8 } from '../../kernel/index.ts'
+import type { ConnectionId } from '../../peer/index.ts'
 import { KeeperErrorCode } from '../../wire/index.ts'
 import type { Answer, SpecifiedRequest } from '../specification/requests.ts'
 import type { HostEffect, HostEvent, HostedMachine } from '../world/boundary.ts'
@@ -63,8 +64,8 @@ const IDLE_PAUSE: Millis = 100
 export class ScriptedClient implements HostedMachine {
   private readonly options: ScriptedClientOptions
   private cnxn: Cnxn
-  /** The number of connections of earlier sessions. The world's connection ids keep counting. */
-  private earlierLinks = 0
+  /** How many connections the machines of earlier sessions have opened. */
+  private earlierConnections = 0
   private effects: HostEffect[] = []
   private session: SessionRecord | null = null
   private lastToken: Token = 0
@@ -111,23 +112,27 @@ export class ScriptedClient implements HostedMachine {
       case 'connected':
       case 'closed':
       case 'data': {
-        const connection = -event.connection - this.earlierLinks
-        // Ignores events of an earlier session's connections.
-        if (connection <= 0) return
+        const connection = this.fromWorldId(event.connection)
+        if (connection === null) return
         return event.kind === 'data'
           ? this.onData(connection, event.bytes, now)
           : this.drive({ ...event, connection }, now)
       }
       case 'timeout':
-        if (event.timer === 'think') this.upcomingReady = true
-        else if (event.timer === 'again') {
-          this.isResting = false
-          this.drive({ kind: 'start' }, now)
-        } else if (!this.isResting || event.timer !== 'reconnect')
-          this.drive({ kind: 'timeout', timer: event.timer as ClientTimer }, now)
-        return
+        return this.onTimeout(event.timer, now)
       default:
         return
+    }
+  }
+
+  private onTimeout(timer: string, now: Now): void {
+    if (timer === 'think') {
+      this.upcomingReady = true
+    } else if (timer === 'again') {
+      this.isResting = false
+      this.drive({ kind: 'start' }, now)
+    } else if (!this.isResting || timer !== 'reconnect') {
+      this.drive({ kind: 'timeout', timer: timer as ClientTimer }, now)
     }
   }
 
@@ -138,7 +143,8 @@ export class ScriptedClient implements HostedMachine {
   private onData(connection: number, bytes: Uint8Array, now: Now): void {
     const { history, trueTime } = this.options
     const { session } = this
-    const [events, isWhole] = [history.events, this.cnxn.inbox.isEmpty]
+    const events = history.events
+    const isWhole = this.cnxn.inbox.isEmpty
     this.drive({ kind: 'data', connection, bytes }, now)
     if (isWhole && this.cnxn.inbox.isEmpty && history.events === events)
       session?.heard.push(trueTime())
@@ -155,7 +161,7 @@ export class ScriptedClient implements HostedMachine {
         const { host, port } = effect
         return this.perform({
           kind: 'connect',
-          connection: this.numberOf(effect.connection),
+          connection: this.toWorldId(effect.connection),
           host,
           port,
           timeout: CONNECT_TIMEOUT,
@@ -164,13 +170,13 @@ export class ScriptedClient implements HostedMachine {
       case 'send':
         return this.perform({
           kind: 'send',
-          connection: this.numberOf(effect.connection),
+          connection: this.toWorldId(effect.connection),
           bytes: effect.bytes,
         })
       case 'close':
         return this.perform({
           kind: 'close',
-          connection: this.numberOf(effect.connection),
+          connection: this.toWorldId(effect.connection),
           reason: 'the client leaves',
         })
       case 'setTimer':
@@ -192,8 +198,18 @@ export class ScriptedClient implements HostedMachine {
     this.effects.push(effect)
   }
 
-  private numberOf(link: number): number {
-    return -(this.earlierLinks + link)
+  /**
+   * Each session's machine numbers its connections from 1. In the world, an id must be unique
+   * across sessions, and negative, because positive ids are for connections that a host accepts.
+   */
+  private toWorldId(connection: number): ConnectionId {
+    return -(this.earlierConnections + connection)
+  }
+
+  /** The inverse of `toWorldId`. Returns null for a connection of an earlier session. */
+  private fromWorldId(id: ConnectionId): number | null {
+    const connection = -id - this.earlierConnections
+    return connection > 0 ? connection : null
   }
 
   // Results from the client's machine.
@@ -221,6 +237,7 @@ export class ScriptedClient implements HostedMachine {
     operation.zxid = outcome.zxid
     if (outcome.ok) operation.answer = outcome.reply as Answer
     else operation.error = outcome.code
+
     if (!watchIsSet(operation)) return
     const record: WatchRecord = {
       read: operation,
@@ -236,6 +253,7 @@ export class ScriptedClient implements HostedMachine {
     const connection = this.session?.moves ?? 0
     const event = { type, path: path ?? '', at: trueTime(), place: history.nextPlace(), connection }
     history.events++
+
     for (const token of tokens) {
       const record = this.watches.get(token)
       if (record !== undefined) record.event = event
@@ -264,8 +282,9 @@ export class ScriptedClient implements HostedMachine {
 
   private onConnected(): void {
     const { sessionId, timeout } = this.cnxn
-    const { history, name, trueTime } = this.options
-    const [at, client] = [trueTime(), name]
+    const { history, name: client, trueTime } = this.options
+    const at = trueTime()
+
     if (this.session !== null) {
       if (sessionId !== this.session.sessionId) {
         history.protocolErrors.push({
@@ -277,6 +296,7 @@ export class ScriptedClient implements HostedMachine {
       this.session.moves++
       return
     }
+
     if (history.sessions.has(sessionId)) {
       history.protocolErrors.push({
         at,
@@ -284,6 +304,7 @@ export class ScriptedClient implements HostedMachine {
         what: `session 0x${sessionId.toString(16)} was given out twice`,
       })
     }
+
     const ending = { state: 'open', endedAt: Number.POSITIVE_INFINITY } as const
     this.session = { client, sessionId, openedAt: at, timeout, heard: [], moves: 0, ...ending }
     history.sessions.set(sessionId, this.session)
@@ -308,7 +329,7 @@ export class ScriptedClient implements HostedMachine {
   /** Creates the machine for a new or resumed session, after a pause. The old watches are lost. */
   private begin(sessionId: SessionId, passwd: Uint8Array): void {
     this.forgetWatches()
-    this.earlierLinks += this.cnxn.links
+    this.earlierConnections += this.cnxn.links
     this.cnxn = this.newSession(sessionId, passwd)
     this.isResting = true
     this.perform({ kind: 'setTimer', timer: 'again', delay: this.options.random.below(300) })
@@ -357,6 +378,7 @@ export class ScriptedClient implements HostedMachine {
           })
         }
       }
+
       if (!this.upcomingReady) return
       const request = this.upcoming!
       this.upcoming = null
@@ -370,6 +392,7 @@ export class ScriptedClient implements HostedMachine {
     const token = ++this.lastToken
     const operation = history.invoke(name, this.cnxn.sessionId, server, request, trueTime())
     this.pending.set(token, operation)
+
     this.drive(
       request.kind === 'closeSession'
         ? { kind: 'close', token }

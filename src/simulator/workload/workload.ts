@@ -100,6 +100,7 @@ export class MixedWorkload implements Workload {
   protected draw(): SpecifiedRequest {
     const data = this.nextData()
     const dice = this.random.below(100)
+
     if (this.count === 1) return { kind: 'create', path: SHARED, data, mode: CreateMode.PERSISTENT }
     if (dice < 22) {
       return {
@@ -119,11 +120,13 @@ export class MixedWorkload implements Workload {
     }
     if (dice < 36)
       return { kind: 'create', path: SEQUENTIAL, data, mode: CreateMode.PERSISTENT_SEQUENTIAL }
+
     if (dice < 54) return { kind: 'setData', path: SHARED, data, version: -1 }
     if (dice < 60 && this.own.length > 0)
       return { kind: 'setData', path: this.random.pick(this.own), data, version: -1 }
     if (dice < 67 && this.own.length > 3)
       return { kind: 'delete', path: this.takeOwn(), version: -1 }
+
     if (dice < 72 && this.own.length > 0)
       return { kind: 'exists', path: this.random.pick(this.own) }
     if (dice < 76 && this.ephemerals.length > 0)

@@ -25,12 +25,7 @@ export function cpuCostOf(
   { perEffect, perKilobyte, perReply = 0 }: CpuCostOptions,
   isClient: (connection: ConnectionId) => boolean = () => false,
 ): Millis {
-  let bytes =
-    event.kind === 'data'
-      ? event.bytes.length
-      : event.kind === 'disk' && event.result.kind === 'content'
-        ? lengthOf(event.result.bytes)
-        : 0
+  let bytes = bytesIn(event)
   for (const effect of effects) {
     if (effect.kind === 'send') bytes += effect.bytes.length
     else if (effect.kind === 'disk' && 'bytes' in effect.operation)
@@ -42,4 +37,10 @@ export function cpuCostOf(
 
 function lengthOf(bytes: Uint8Array | null): number {
   return bytes?.length ?? 0
+}
+
+function bytesIn(event: HostEvent): number {
+  if (event.kind === 'data') return event.bytes.length
+  if (event.kind === 'disk' && event.result.kind === 'content') return lengthOf(event.result.bytes)
+  return 0
 }

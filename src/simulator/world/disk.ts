@@ -8,7 +8,7 @@
  * not hold up the log. As `DiskOperation` specifies, each lane keeps its order, and no lane waits
  * for another.
  */
-import { assert, type Prng } from '../../kernel/index.ts'
+import { ascending, assert, type Prng } from '../../kernel/index.ts'
 import {
   type DiskFile,
   type DiskOperation,
@@ -167,7 +167,7 @@ export class SimulatedDisk {
   list(): readonly DiskFile[] {
     return [...this.files]
       .map(([name, file]) => ({ name, size: file.size }))
-      .sort((a, b) => (a.name < b.name ? -1 : 1))
+      .sort((a, b) => ascending(a.name, b.name))
   }
 
   /** A file's bytes, or null if it is missing. For tests and deliberate damage. */
@@ -260,7 +260,8 @@ export class SimulatedDisk {
         this.files.set(operation.file, SimulatedFile.of(operation.bytes))
         break
       case 'rename': {
-        const [file, former] = [this.files.get(operation.file), this.files.get(operation.to)]
+        const file = this.files.get(operation.file)
+        const former = this.files.get(operation.to)
         if (file === undefined)
           return { kind: 'failed', message: `rename ${operation.file}: no such file` }
         if (former !== undefined && operation.former !== undefined)

@@ -56,6 +56,7 @@ export class EventQueue<T> {
     const first = heap[0]
     const last = heap.pop()
     if (last === undefined || heap.length === 0) return first
+
     let i = 0
     for (;;) {
       let child = 2 * i + 1

@@ -68,6 +68,7 @@ export function newHost(
   )
   const disk = new SimulatedDisk(random, options.disk)
   const timers = new Timers(clock, wake)
+
   return {
     spec,
     clock,

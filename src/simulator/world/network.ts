@@ -217,6 +217,7 @@ export class SimulatedNetwork {
     station.state = state
     station.undrained = null
     station.listeners.clear()
+
     for (const end of [...station.ends.values()]) {
       this.drop(end)
       if (end.other === null) continue
@@ -341,6 +342,7 @@ export class SimulatedNetwork {
 
   private onSyn(end: End, syn: Extract<NetworkWakeup, { kind: 'syn' }>): void {
     if (end.state !== 'opening') return
+
     const now = this.world.now()
     const target = this.names.get(syn.address)
     const station = target === undefined ? undefined : this.stations.get(target)
@@ -351,6 +353,7 @@ export class SimulatedNetwork {
         reason: `unknown host ${syn.address}`,
       })
     }
+
     if (
       station.state === 'dark' ||
       this.links.isBlocked(end.host, station.name) ||
@@ -359,6 +362,7 @@ export class SimulatedNetwork {
       if (now + SYN_RETRY < syn.deadline) this.world.wake(now + SYN_RETRY, syn)
       return
     }
+
     const port = station.listeners.get(syn.port)
     if (port === undefined) {
       return this.world.wake(this.afterTrip(end, station.name), {
@@ -367,11 +371,13 @@ export class SimulatedNetwork {
         reason: 'connection refused',
       })
     }
+
     const far = newEnd(station.name, station.nextAccepted++, 'open', end.delay)
     far.other = end
     far.port = port
     end.other = far
     station.ends.set(far.id, far)
+
     const remoteAddress = this.addresses.get(end.host) ?? end.host
     this.world.deliver(station.name, {
       kind: 'accepted',
@@ -426,11 +432,13 @@ export class SimulatedNetwork {
   private handOver(end: End): void {
     const now = this.world.now()
     if (end.other !== null && this.links.isBlocked(end.other.host, end.host)) return
+
     const { undrained } = this.station(end.host)
     while (end.state !== 'closed' && !end.paused && end.cloggedUntil <= now) {
       const segment = end.incoming[0]
       if (segment === undefined || segment.at > now) return
       end.incoming.shift()
+
       switch (segment.kind) {
         case 'connected':
           end.state = 'open'
@@ -442,12 +450,14 @@ export class SimulatedNetwork {
           break
         case 'mark':
           if (end.other === null) break
-          if (undrained !== null) undrained.push(end.other)
-          else
+          if (undrained !== null) {
+            undrained.push(end.other)
+          } else {
             this.world.wake(this.afterTrip(end, end.other.host), {
               kind: 'drained',
               end: end.other,
             })
+          }
           break
         case 'end':
           this.notifyClosed(end, segment.reason)

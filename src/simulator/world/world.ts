@@ -317,8 +317,9 @@ export class World {
       host.paused ||
       host.machine === null ||
       host.inbox.length === 0
-    )
+    ) {
       return
+    }
     host.turnPlanned = true
     const wait = this.schedulingRandom.float() * this.options.schedulingMax
     this.queue.add(toMicros(this.at + wait), { kind: 'turn', host, incarnation: host.incarnation })
@@ -388,6 +389,7 @@ export class World {
   /** Runs one step and returns its effects, or null if the process has ended. */
   private step(host: Host, event: HostEvent): readonly HostEffect[] | null {
     if (host.machine === null) return null
+
     let effects: readonly HostEffect[]
     try {
       effects = host.machine.step(event, host.clock.now(this.at))
@@ -401,6 +403,7 @@ export class World {
       )
       return null
     }
+
     this.steps++
     if (this.onStep !== null) this.record(host, event, effects)
     return effects

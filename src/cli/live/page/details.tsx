@@ -17,6 +17,7 @@ export function StatTable({ stat }: { readonly stat: StatView }) {
     cversion: stat.cversion,
     aversion: stat.aversion,
   }
+
   return (
     <section aria-labelledby="stat-title">
       <h3 id="stat-title">Stat</h3>

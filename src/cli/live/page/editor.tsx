@@ -30,7 +30,8 @@ export function Editor({ path, stat, base64, isStale, draft: stored, setDraft, a
   const hasChanged = stored !== undefined && stored.base.mzxid !== stat.mzxid
   const draft = stored?.isSaved && hasChanged ? undefined : stored
   const views = useMemo(() => decode(base64 ?? ''), [base64])
-  const format = draft?.format ?? (chosen in views ? chosen : 'Text' in views ? 'Text' : 'Hex')
+  const fallback = 'Text' in views ? 'Text' : 'Hex'
+  const format = draft?.format ?? (chosen in views ? chosen : fallback)
   const current = useMemo(() => views[format]?.() ?? '', [views, format])
   // A text area turns each CR into LF, so saving would change lines that the user has not touched.
   const hasCarriageReturn = draft === undefined && current.includes('\r')
@@ -134,6 +135,7 @@ function Discard({ path, onDiscard }: DiscardProps) {
     onDiscard()
     return { ok: true, message: '' }
   }
+
   return (
     <>
       <button type="button" onClick={() => setAsking(true)}>

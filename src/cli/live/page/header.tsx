@@ -15,6 +15,7 @@ interface HeaderProps {
 export function Header({ session, servers, isOffline, act }: HeaderProps) {
   const [isLoggingIn, setLoggingIn] = useState(false)
   const isConnected = !isOffline && session?.status === 'connected'
+
   return (
     <header>
       <h1>The ensemble, live</h1>
@@ -42,16 +43,19 @@ function formatSession(
   servers: readonly ServerState[],
 ): string {
   if (session === undefined) return 'Connecting…'
+
   const { connectString, server, isSecure, status, id, problem } = session
   const chroot = connectString.replace(/^[^/]*/, '')
   const where = status === 'connecting' ? connectString.replaceAll(',', ', ') : server + chroot
   const target = `${where}${isSecure ? ' over TLS' : ''}`
+
   const looking = servers.filter(({ role }) => role === 'looking').length
   // The last connection's error may come from a dead server, but the cause is the missing leader.
   if (status === 'connecting' && looking > 0 && servers.every(({ zxid }) => zxid === null)) {
     const running = `${looking} of ${servers.length} servers ${looking === 1 ? 'is' : 'are'}`
     return `There is no quorum: ${running} running, without a leader.`
   }
+
   if (status === 'connecting') return `Connecting to ${target}… ${problem ?? ''}`
   return `Connected${status === 'read-only' ? ' (read-only)' : ''} to ${target}, session ${id}`
 }

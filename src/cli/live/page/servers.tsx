@@ -31,8 +31,9 @@ function Card({ server, act }: { readonly server: MeasuredServer; readonly act: 
     `${count(rate, 'packet')}/s`,
     outstanding > 0 && `${count(outstanding, 'request')} waiting`,
   ]
+
   return (
-    <li class={role === 'leader' ? 'leader' : zxid === null ? 'off' : ''}>
+    <li class={classOf(server)}>
       <div>
         <strong>
           {name} · {role}
@@ -50,4 +51,9 @@ function Card({ server, act }: { readonly server: MeasuredServer; readonly act: 
       )}
     </li>
   )
+}
+
+function classOf({ role, zxid }: MeasuredServer): string {
+  if (role === 'leader') return 'leader'
+  return zxid === null ? 'off' : ''
 }

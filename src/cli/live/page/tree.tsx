@@ -40,10 +40,12 @@ function Branch({ path, name, tree }: BranchProps) {
   const options = tree.expanded.get(path)
   const folder = options && tree.folders.get(path)
   const isSelected = path === tree.selected
+
   const link = useRef<HTMLAnchorElement>(null)
   useEffect(() => {
     if (isSelected) link.current?.scrollIntoView({ block: 'nearest' })
   }, [isSelected])
+
   return (
     <li>
       <div class="row">
@@ -76,6 +78,7 @@ function Children({ folder, options, tree }: ChildrenProps) {
   const { path, names, total, matching, page, pages, error } = folder
   const { filter } = options
   const turnTo = (next: number) => tree.setFolder(path, { filter, page: next })
+
   return (
     <div class="children">
       {error !== undefined && <p class="note">{visible(error)}</p>}

@@ -25,6 +25,7 @@ export function Znode({ path, znode, isStale, user, draft, setDraft, act }: Znod
   const [statToDelete, setStatToDelete] = useState<StatView | null>(null)
   const { stat, base64, acl, error } = znode ?? {}
   const canWrite = stat !== undefined && !isStale
+
   return (
     <section id="znode" class="pane" aria-labelledby="path">
       <div class="bar">
@@ -96,6 +97,7 @@ function CreateDialog(
     const acl = field('acl') as 'open' | 'parent' | 'creator'
     return act({ do: 'create', path: childOf(parent, field('name')), data: field('data'), acl })
   }
+
   return (
     <Dialog title={`New child of ${parent}`} verb="Create" onSubmit={create} onClose={onClose}>
       <label>
