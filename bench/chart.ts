@@ -1,7 +1,7 @@
 /**
  * The ratios as a picture: a point for each row, and a line from the lowest to the highest round.
  */
-import { Picture } from '../tools/picture.ts'
+import { Picture, type Tone } from '../tools/picture.ts'
 import { isTooNoisy, type Row, ratiosOf, type Spread } from './figures.ts'
 import { mainKind } from './table.ts'
 
@@ -13,7 +13,8 @@ export interface Part {
 
 const WIDTH = 780
 /** Where the scale begins and ends. */
-const [LEFT, RIGHT] = [320, 690]
+const LEFT = 320
+const RIGHT = 690
 const LINE = 26
 const HEAD = 84
 
@@ -26,12 +27,14 @@ export function chartOf(parts: readonly Part[], other: string): string {
   const ratios = lines.flatMap((line) => ('ratio' in line ? (line.ratio ?? []) : []))
   const most = Math.max(2, ...ratios.flatMap(({ low, high }) => [high, 1 / low]))
   const at = (ratio: number) => LEFT + ((Math.log(ratio) / Math.log(most) + 1) / 2) * (RIGHT - LEFT)
+
   const height = HEAD + lines.length * LINE + 20
   const picture = new Picture(
     WIDTH,
     height,
     `How many times as good as ${other} this project's server is`,
   )
+
   picture.text(WIDTH / 2, 28, `How many times as good as ${other}?`, { size: 'title' })
   picture.text(at(1) - 12, 58, `← ${other} is better`, {
     anchor: 'end',
@@ -51,16 +54,19 @@ export function chartOf(parts: readonly Part[], other: string): string {
     'faint',
     true,
   )
+
   for (const [i, line] of lines.entries()) {
     const y = HEAD + i * LINE
     if ('title' in line) {
       picture.text(20, y + 5, line.title, { anchor: 'start', size: 'title' })
       continue
     }
+
     picture.text(36, y + 5, line.name, { anchor: 'start' })
     if (line.ratio === undefined) continue
+
     const { middle, low, high } = line.ratio
-    const tone = low > 1 ? 'good' : high < 1 ? 'bad' : 'plain'
+    const tone = toneOf(low, high)
     picture.line(
       [
         [at(low), y],
@@ -72,6 +78,7 @@ export function chartOf(parts: readonly Part[], other: string): string {
       .circle(at(middle), y, 5, '', tone)
       .text(WIDTH - 20, y + 5, middle.toFixed(2), { anchor: 'end', tone })
   }
+
   if (parts.some(({ rows }) => isTooNoisy(rows))) {
     picture.text(WIDTH / 2, height - 14, 'The machine was too noisy to tell: measure again.', {
       tone: 'bad',
@@ -84,4 +91,10 @@ export function chartOf(parts: readonly Part[], other: string): string {
 function ratioOf(row: Row): Spread | undefined {
   const kind = mainKind(row)
   return kind && ratiosOf(row, kind)
+}
+
+/** If the range includes 1, the difference may be chance. */
+function toneOf(low: number, high: number): Tone {
+  if (low > 1) return 'good'
+  return high < 1 ? 'bad' : 'plain'
 }

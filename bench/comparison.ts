@@ -98,6 +98,7 @@ export class Comparison {
         while (ofContestant.length < plan.rounds) ofContestant.push(await measure(ensemble, plan))
       })
     }
+
     const length = Math.min(...found.map((ofContestant) => ofContestant.length))
     const rounds = Array.from({ length }, (_, i) => roundOf(found.map((all) => all[i]!)))
     return { name: title, rounds }
@@ -132,6 +133,7 @@ export class Comparison {
   ): Promise<Round | null> {
     const turns = [...this.contestants.entries()]
     if (round % 2 === 0) turns.reverse()
+
     const found: Measurement[] = []
     for (const [i, contestant] of turns) {
       const isMeasured = await this.attempt(
@@ -153,6 +155,7 @@ export class Comparison {
   ): Promise<boolean> {
     const all = ensembles.flatMap(({ servers }) => servers)
     const { znodes } = this.plan
+
     const idle = async (ensemble: Ensemble) => {
       await ensemble.serving()
       return memoryOf(ensemble.servers)
@@ -161,6 +164,7 @@ export class Comparison {
       await fill(servers, znodes)
       return memoryOf(servers)
     }
+
     return (
       (await measureEach(round, 'start to first write', (ensemble) => start(ensemble, all))) &&
       (await measureEach(round, 'memory when idle', idle)) &&

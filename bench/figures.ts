@@ -65,7 +65,8 @@ export function figuresOf({ rounds }: Row, kind: Kind, server = 0): Spread | und
 export function ratiosOf({ rounds }: Row, kind: Kind): Spread | undefined {
   return spreadOf(
     rounds.flatMap(({ figures: [first, second] }) => {
-      const [a, b] = [first?.[kind], second?.[kind]]
+      const a = first?.[kind]
+      const b = second?.[kind]
       if (a === undefined || b === undefined) return []
       return KINDS[kind].isMoreBetter ? a / b : b / a
     }),
@@ -92,6 +93,7 @@ export function doubtsAbout(rows: readonly Row[]): string[] {
   const names = (some: readonly Row[]) => some.map(({ name }) => name).join(', ')
   const noisy = noisyOf(rows)
   const limited = mostly(rows, ({ load }) => load > FULL_LOAD)
+
   const doubts: string[] = []
   if (isTooNoisy(rows)) {
     doubts.push(

@@ -75,18 +75,22 @@ async function main(): Promise<void> {
     .option('--json <file>', 'write all measurements to this file')
     .option('--chart <file>', 'draw the ratios, and write the picture to this SVG file')
     .parse()
+
   const options = checkedOptions(command, Options)
   const error = errorIn(options)
   if (error !== undefined) return command.error(`error: ${error}`)
+
   const files = [options.json, options.chart].filter((file) => file !== undefined)
   // Report an unwritable file now, not after the long run.
   await withFiles(() => {
     for (const file of files) appendFileSync(file, '')
   })
   if (process.exitCode !== undefined) return
+
   const { parts, failures } = options.inside ? await inside(options) : await outside(options)
   for (const failure of failures) console.log(`✗ ${failure}`)
   if (failures.length > 0) process.exitCode = 1
+
   const machine = {
     date: new Date().toISOString(),
     node: process.version,
@@ -110,12 +114,15 @@ function errorIn({ vs, inside, only, chart }: Options): string | undefined {
   const unknown = only?.split(',').find((name) => !NAMES.includes(name))
   if (unknown !== undefined)
     return `there is no load called ${unknown}. Choose from ${NAMES.join(', ')}`
+
   if (inside && vs !== undefined)
     return '--inside measures only this checkout, so it cannot be combined with --vs'
   if (chart !== undefined && vs === undefined) return '--chart draws ratios, so it needs --vs'
+
   if (vs === 'java')
     return missing([java]) === '' ? undefined : `--vs java needs ${missing([java])}`
   if (vs === undefined) return undefined
+
   if (!existsSync(join(vs, 'src/cli/zk-server.ts')))
     return `--vs ${vs}: this folder is not a checkout of this project`
   return existsSync(join(vs, 'node_modules'))
@@ -140,12 +147,14 @@ async function outside({ quick, only, vs }: Options): Promise<Result> {
       Object.entries(WORKLOADS).filter(([name]) => names.includes(name)),
     ),
   }
+
   const contestants: Candidate[] = [
     { name: 'this', kind: 'ours' },
     ...(vs === undefined ? [] : [otherOf(vs)]),
   ]
   const comparison = new Comparison(contestants, plan, (what) => progress.show(what))
   await comparison.rehearse()
+
   const parts: Part[] = []
   for (const size of Object.keys(plan.workloads).length > 0 ? SIZES : []) {
     const part = {
@@ -155,6 +164,7 @@ async function outside({ quick, only, vs }: Options): Promise<Result> {
     parts.push(part)
     printTable(part.title, part.rows, contestants[1]?.name, comparison.warmUps.splice(0))
   }
+
   const recoveryPlan = quick ? QUICK_RECOVERY : FULL_RECOVERY
   const rows: Row[] = []
   for (const [name, recovery] of Object.entries(RECOVERIES))
@@ -164,6 +174,7 @@ async function outside({ quick, only, vs }: Options): Promise<Result> {
     parts.push({ title, rows })
     printTable(title, rows, contestants[1]?.name, comparison.warmUps.splice(0))
   }
+
   if (vs !== undefined) {
     console.log(
       'If a ratio is above 1, this server is better. ' +

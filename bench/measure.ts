@@ -52,25 +52,27 @@ export async function underLoad(
     if (phase === 'counted') times.push(took)
     return phase !== 'over'
   })
+
   // A wrong answer ends the measurement at once.
   const goesOn = (time: number) => Promise.race([sleep(time), working])
   try {
     await Promise.race([begun, working])
     await goesOn(period.warming)
+
     phase = 'counted'
     const usage = usageOf(all)
     const before = processorTimeOf(servers)
     await goesOn(period.counted)
     const { elapsed, load, others } = usage()
     const processor = processorTimeOf(servers) - before
+
     phase = 'over'
     await working
     if (times.length === 0) throw new Error(`no request was answered in ${Math.round(elapsed)} ms`)
-    const [rate, p50, p99] = [
-      (times.length / elapsed) * 1000,
-      quantile(times, 0.5),
-      quantile(times, 0.99),
-    ]
+
+    const rate = (times.length / elapsed) * 1000
+    const p50 = quantile(times, 0.5)
+    const p99 = quantile(times, 0.99)
     return {
       figures: { rate, p50, p99, processor: (processor / times.length) * 1000 },
       load,

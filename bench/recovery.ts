@@ -53,11 +53,13 @@ async function joinUnder(
   const follower = ensemble.servers.find((server) => server !== leader)!
   await follower.kill()
   rmSync(join(follower.dataDir, 'version-2'), { recursive: true })
+
   const others = ensemble.servers.filter((server) => server !== follower)
   let isOn = true
   const load = workload(others, () => isOn)
   try {
     await Promise.race([sleep(plan.loadTime / 10), load])
+
     const usage = usageOf(ensemble.servers)
     follower.start()
     const serves = async () => !isOn || (await follower.mode()) === 'follower'

@@ -82,6 +82,7 @@ export class Session {
       passwd: new Uint8Array(16),
       readOnly: false,
     }
+
     const answer = await new Promise<Uint8Array>((resolve, reject) => {
       session.onFrame = resolve
       session.fail = reject
@@ -93,6 +94,7 @@ export class Session {
       decode(ConnectResponse, answer).timeOut,
       SESSION_TIMEOUT,
     )
+
     session.onFrame = (frame) => session.reply(frame)
     return session
   }
@@ -108,6 +110,7 @@ export class Session {
   ): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.error !== undefined) return reject(this.error)
+
       this.fail = reject
       this.onFrame = (frame) => {
         const since = this.reply(frame)
@@ -117,6 +120,7 @@ export class Session {
         if (more !== undefined) this.ask(more)
         else if (this.waiting.length === 0) resolve()
       }
+
       for (let i = 0; i < depth; i++) {
         const first = next()
         if (first !== undefined) this.ask(first)
@@ -166,6 +170,7 @@ export class Session {
   private receive(arrived: Uint8Array): void {
     const bytes = this.rest.length === 0 ? arrived : concatBytes([this.rest, arrived])
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+
     let at = 0
     try {
       while (bytes.length - at >= 4 && bytes.length - at - 4 >= view.getInt32(at)) {
@@ -176,6 +181,7 @@ export class Session {
     } catch (error) {
       this.end((error as Error).message)
     }
+
     this.rest = bytes.subarray(at)
     this.flush()
   }
@@ -183,16 +189,20 @@ export class Session {
   /** Checks a reply. Returns when its request was made; undefined for the event of a watch. */
   private reply(frame: Uint8Array): number | undefined {
     const body = new JuteReader(frame)
-    const [xid, zxid, error] = [body.int(), body.long(), body.int()]
+    const xid = body.int()
+    const zxid = body.long()
+    const error = body.int()
     if (xid === XID_NOTIFICATION) {
       this.events++
       return undefined
     }
+
     const asked = this.waiting.shift()
     expectSame('the number of a reply', xid, asked?.xid)
     expectSame('the error of a reply', error, 0)
     if (zxid < this.lastZxid)
       throw new Error(`wrong answer: the zxid goes back from ${this.lastZxid} to ${zxid}`)
+
     this.lastZxid = zxid
     asked?.check({ body, events: this.events })
     return asked?.since

@@ -47,6 +47,7 @@ export function tableOfRatios(
   const ratio = (row: Row, kind: Kind | undefined) =>
     kind && withRange(ratiosOf(row, kind), (number) => number.toFixed(2))
   const mean = (kind: Kind) => meanRatio(rows, kind)?.toFixed(2)
+
   return aligned([
     [title, ...names, 'ratio', ...others],
     ...rows.map((row) => [

@@ -41,6 +41,7 @@ export async function warmUp(
 ): Promise<WarmUp> {
   const begun = performance.now()
   const period = { warming: 0, counted: pass / workloads.length }
+
   const rates: number[] = []
   while (rates.length < passes && !hasStoppedRising(rates)) {
     const ofPass: number[] = []

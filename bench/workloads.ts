@@ -76,7 +76,8 @@ export function steadyWrites(rate: number): Workload {
       const family = new Family(`/family-${++parents}`)
       await inTurn(session, family.setUp())
       const begun = performance.now()
-      let [sent, isOn] = [0, true]
+      let sent = 0
+      let isOn = true
       const isDue = () => isOn && sent < ((performance.now() - begun) / 1000) * rate
       const next = () => {
         if (!isDue()) return undefined

@@ -79,11 +79,13 @@ function certify(owner: Identity, issuer: Identity, extension: object): string {
   certificate.signatureOid = pki.oids['sha256WithRSAEncryption']!
   certificate.siginfo.algorithmOid = certificate.signatureOid
   certificate.signature = ''
+
   // Forge cannot write a name with several attributes in one part, so we put in our own encoding.
   const [signed] = pki.certificateToAsn1(certificate).value as [forge.asn1.Asn1]
   const fields = signed.value as forge.asn1.Asn1[]
   fields[3] = encodeName(issuer.subject)
   fields[5] = encodeName(owner.subject)
+
   certificate.tbsCertificate = signed
   certificate.signature = sign('sha256', bytesOf(signed), issuer.key).toString('binary')
   return pki.certificateToPem(certificate)
@@ -109,6 +111,7 @@ function encodeName(subject: string): forge.asn1.Asn1 {
     const id = node(asn1.Type.OID, asn1.oidToDer(oid).getBytes())
     return node(asn1.Type.SEQUENCE, [id, node(type, forge.util.encodeUtf8(value))])
   }
+
   // DER wants the members of a set in the order of their bytes.
   const byBytes = (a: forge.asn1.Asn1, b: forge.asn1.Asn1) => Buffer.compare(bytesOf(a), bytesOf(b))
   const parts = subject.split('/').slice(1)

@@ -75,6 +75,7 @@ export function starterOf(
     replaceBody(text, tree, name, draft?.[name]?.trim() ?? `throw new Error('${NOT_SOLVED}')`),
   )
   const hidden = hide.map((name): Edit => ({ ...declarationOf(tree, name), text: '' }))
+
   const task = draft ? 'Repair these functions' : `Write the bodies that throw '${NOT_SOLVED}'`
   const head = [
     `// Exercise ${id}. It takes the place of: ${source}`,
@@ -83,6 +84,7 @@ export function starterOf(
     versionLine(text),
     '',
   ]
+
   const edits = [...bodies, ...hidden, ...relocate(text, tree, source, importsFrom)]
   return `${head.join('\n')}\n${apply(text, edits)}`
 }
@@ -129,8 +131,10 @@ export function occurrencesOf(code: string, text: string): Range[] {
       start: index,
       end: index + found.length,
     }))
+
   const exact = find(quote(code))
   if (exact.length > 0) return exact
+
   const tokens = (code.match(/\w+|\S/g) ?? []).map(quote)
   const spaced = tokens.map((token, i) => {
     if (i === 0) return token

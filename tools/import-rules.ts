@@ -80,7 +80,8 @@ export function upwardImports(files: readonly Source[]): string[] {
   const topOf = (path: string) => path.split('/')[0]!
   return files.flatMap((file) =>
     importsOf(file).flatMap(({ node, target = file.path }) => {
-      const [from, to] = [topOf(file.path), topOf(target)]
+      const from = topOf(file.path)
+      const to = topOf(target)
       if (from === 'lab' && target.startsWith('lab/page/') && !file.path.startsWith('lab/page/'))
         return [`${place(file, node)}: ${posix.dirname(file.path)}/ may not import lab/page/`]
       if (TOP_LEVEL.indexOf(to) <= TOP_LEVEL.indexOf(from)) return []
@@ -216,10 +217,12 @@ function valuesAmong(specifiers: readonly (ts.ImportSpecifier | ts.ExportSpecifi
 function violationOf(file: Source, { node, specifier, target, values }: Import): string[] {
   const from = folderOf(file.path)
   const violation = (what: string) => [`${place(file, node)}: ${what}`]
+
   if (hashImports[file.path]?.test(specifier)) return []
   if (target === undefined)
     return outside.includes(from) ? [] : violation(`${from} imports the package ${specifier}`)
   if (!target.startsWith('src/')) return violation(`${specifier} lies outside of src/`)
+
   const to = folderOf(target)
   if (to === from) {
     return target === indexOf(from) && posix.basename(file.path) !== 'index.ts'
@@ -228,10 +231,12 @@ function violationOf(file: Source, { node, specifier, target, values }: Import):
   }
   if (target !== indexOf(to) && !extraEntries[to]?.includes(target))
     return violation(`${to} is entered by ${specifier}, not by its index.ts`)
+
   const allowed = mayImport[from]?.split(' ')
   if (allowed === undefined) return violation(`the folder ${from} is not in the table of imports`)
   if (to === 'kernel' || allowed.includes(to) || allowed.includes('*')) return []
   if (!allowed.includes(`types:${to}`)) return violation(`${from} may not import ${to}`)
+
   const behaviour = values.filter((name) => !numberTables.test(name))
   return behaviour.length === 0
     ? []
@@ -242,6 +247,7 @@ function forbiddenNames(file: Source): string[] {
   const folder = folderOf(file.path)
   const nodes = [...nodesOf(file.tree)]
   const declared = new Set(nodes.filter(isDeclaredName).map((node) => node.text))
+
   const found: string[] = []
   for (const node of nodes) {
     const name =
@@ -252,6 +258,7 @@ function forbiddenNames(file: Source): string[] {
       found.push(`${place(file, node)}: ${folder} touches ${name}`)
     if (node.getText(file.tree) === 'Math.random' && !outside.includes(folder))
       found.push(`${place(file, node)}: ${folder} touches Math.random`)
+
     const promise =
       name === 'Promise' ||
       node.kind === ts.SyntaxKind.AsyncKeyword ||

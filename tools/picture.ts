@@ -102,6 +102,7 @@ export class Picture {
     dashed = false,
   ): this {
     this.line(points, tone, dashed)
+
     const [[ax, ay], [bx, by]] = points.slice(-2) as [[number, number], [number, number]]
     const angle = Math.atan2(by - ay, bx - ax)
     const corner = (turn: number) =>

@@ -37,6 +37,7 @@ export async function startHere(
   fs.mkdirSync(path.join(folder, 'version-2'))
   for (const [name, bytes] of Object.entries(files))
     fs.writeFileSync(path.join(folder, 'version-2', name), bytes)
+
   const own = [
     `dataDir=${folder}`,
     `clientPort=${clientPort}`,
@@ -52,6 +53,7 @@ export async function startHere(
   const keyOf = (line: string) => line.split('=')[0]
   const defaults = own.filter((line) => !given.some((other) => keyOf(other) === keyOf(line)))
   fs.writeFileSync(file, [...defaults, ...given, ''].join('\n'))
+
   const logs: string[] = []
   const server = await runServer(
     loadConfiguration(file, { JVMFLAGS: flags }),

@@ -109,6 +109,7 @@ export class Server {
   start(kind: Kind = this.kind): void {
     if (this.process) throw new Error(`server ${this.sid} is running`)
     this.kind = kind
+
     const [program, ...args] = commandOf(kind, this.configFile, this.flags, this.checkout)
     const env = { ...process.env, JVMFLAGS: this.flags.join(' ') }
     const log = openSync(join(this.folder, 'out.log'), 'a')
@@ -118,6 +119,7 @@ export class Server {
       stdio: ['ignore', log, log],
     })
     closeSync(log)
+
     child.once('exit', () => {
       running.delete(child)
       if (this.process === child) this.process = undefined
@@ -201,6 +203,7 @@ export class Ensemble implements AsyncDisposable {
     ]
     const folder = tempFolder('zk-interop-')
     folders.add(folder)
+
     const ports = await freePorts(kinds.length * 3)
     const port = (index: number, which: number) => ports[index * 3 + which]!
     const members =
@@ -210,9 +213,11 @@ export class Ensemble implements AsyncDisposable {
     const servers = kinds.map(
       (kind, i) => new Server(i + 1, kind, `${folder}/${i + 1}`, port(i, 0), flags, checkout),
     )
+
     for (const server of servers) {
       mkdirSync(server.dataDir, { recursive: true })
       writeFileSync(join(server.dataDir, 'myid'), `${server.sid}\n`)
+
       const settings = {
         tickTime,
         initLimit: 10,
@@ -233,6 +238,7 @@ export class Ensemble implements AsyncDisposable {
           .join(''),
       )
     }
+
     return new Ensemble(folder, servers)
   }
 

@@ -43,12 +43,14 @@ function write(servers: readonly Server[], content: Content): void {
     mkdirSync(folder, { recursive: true })
     for (const file of ['currentEpoch', 'acceptedEpoch']) writeFileSync(join(folder, file), '1')
   }
+
   const files = folders.map((folder) =>
     openSync(join(folder, `snapshot.${lastZxid.toString(16)}`), 'w'),
   )
   const serializer = new SnapshotSerializer(database, 'file')
   for (let chunk = serializer.next(); chunk !== null; chunk = serializer.next())
     for (const file of files) writeSync(file, chunk)
+
   for (const file of files) {
     fsyncSync(file)
     closeSync(file)
@@ -62,6 +64,7 @@ function databaseOf({ znodes, size, sessions, ephemerals }: Content): {
   const database = new ZKDatabase()
   const data = new Uint8Array(size).fill(120)
   let lastZxid: Zxid = 0x100000000n
+
   const apply = (clientId: bigint, type: number, txn: Txn) =>
     database.apply(
       {
@@ -80,12 +83,14 @@ function databaseOf({ znodes, size, sessions, ephemerals }: Content): {
       ephemeral: clientId !== 0n,
       parentCVersion: -1,
     })
+
   create(0n, '/beats', null)
   create(0n, MEMBERS, null)
   for (let i = 0; i < znodes; i++) {
     const family = `/tree-${Math.floor(i / FAMILY)}`
     create(0n, i % FAMILY === 0 ? family : `${family}/${i % FAMILY}`, data)
   }
+
   for (let i = 1; i <= sessions; i++) {
     const id = (1n << 56n) + BigInt(i)
     apply(id, OpCode.createSession, { kind: 'createSession', timeOut: SESSION_TIMEOUT })

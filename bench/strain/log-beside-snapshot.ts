@@ -54,6 +54,7 @@ async function main(): Promise<void> {
     .option('--snapshots <folder>', 'where the snapshots are written (/dev/shm)')
     .parse()
   const options = checkedOptions(command, Options)
+
   const folders = {
     log: mkdtempSync(join(options.log, 'zk-log-')),
     snap: mkdtempSync(join(options.snapshots, 'zk-snapshots-')),
@@ -79,7 +80,10 @@ async function measure(disk: NodeDisk, database: ZKDatabase, megabytes: number):
     await run(disk, txnLog, log, { kind: 'turn' })
     return performance.now() - begun
   }
-  const [beside, alone, lengths]: [number[], number[], number[]] = [[], [], []]
+
+  const beside: number[] = []
+  const alone: number[] = []
+  const lengths: number[] = []
   for (let round = 0; round < ROUNDS; round++) {
     database.lastProcessedZxid++
     const begun = performance.now()
@@ -91,15 +95,18 @@ async function measure(disk: NodeDisk, database: ZKDatabase, megabytes: number):
     })
     while (!isOver) beside.push(await write())
     await snapshot
+
     const took = performance.now() - begun
     lengths.push(took)
     for (const end = performance.now() + took; performance.now() < end; ) alone.push(await write())
   }
+
   console.log(
     `${ROUNDS} snapshots of ${megabytes} MB, ` +
       `each in ${quantile(lengths, 0.5).toFixed(0)} ms (median)`,
   )
   console.log('one write of the log     median        p99    longest   writes')
+
   const row = (name: string, times: number[]) => {
     const [median, p99, longest] = [0.5, 0.99, 1].map((share) =>
       `${quantile(times, share).toFixed(2)} ms`.padStart(11),
@@ -108,6 +115,7 @@ async function measure(disk: NodeDisk, database: ZKDatabase, megabytes: number):
   }
   row('without a snapshot', alone)
   row('beside a snapshot', beside)
+
   const ratios = [0.5, 0.99].map((share) => quantile(beside, share) / quantile(alone, share))
   const verdict = ratios.every((ratio) => ratio <= LIMIT) ? 'within' : 'ABOVE'
   console.log(

@@ -49,6 +49,7 @@ async function main(): Promise<void> {
     .option('--only <names>', 'some of reader, expiry, snapshot, join, separated by commas')
     .parse()
   const { only, ...sizes } = checkedOptions(command, Options)
+
   const all = trials(sizes)
   const names = only?.split(',') ?? all.map(({ name }) => name)
   const unknown = names.filter((name) => !all.some((trial) => trial.name === name))
@@ -58,6 +59,7 @@ async function main(): Promise<void> {
         `there are ${all.map(({ name }) => name).join(', ')}`,
     )
   }
+
   for (const trial of all) if (names.includes(trial.name)) printResult(trial, await run(trial))
 }
 
@@ -72,21 +74,26 @@ async function run(trial: Trial): Promise<Result> {
   await untilServing(early)
   const leader = await ensemble.leader()
   const epoch = await epochOf(leader)
+
   const pulses = early.map((server) => new Pulse(server))
   await sleep(CALM)
+
   const before = Math.max(...early.map(({ memory }) => memory))
   let most = before
   const looking = setInterval(() => {
     for (const { running, memory } of early) if (running) most = Math.max(most, memory)
   }, 100)
+
   const begun = performance.now()
   await trial.trouble(ensemble, leader)
   const took = performance.now() - begun
   await sleep(CALM)
   clearInterval(looking)
+
   const leaderStayed =
     leader.running && (await epochOf(leader)) === epoch && (await leader.mode()) === 'leader'
   await Promise.all(pulses.map((pulse) => pulse.end()))
+
   const sum = (of: (pulse: Pulse) => number) =>
     pulses.reduce((total, pulse) => total + of(pulse), 0)
   const longest = Math.max(...pulses.map((pulse) => pulse.longest))
@@ -119,6 +126,7 @@ function printResult(
   const isBound = growth === undefined || most - before <= growth
   const isGood = leaderStayed && failures === 0 && longest <= MAX_LATENCY && isBound
   if (!isGood) process.exitCode = 1
+
   console.log(`${isGood ? '✓' : '✗'} ${name.padEnd(8)}  ${story}: ${(took / 1000).toFixed(1)} s`)
   console.log(
     `            the leader ${leaderStayed ? 'stayed' : 'CHANGED'}; ${writes} writes, ` +

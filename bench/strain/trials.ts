@@ -113,6 +113,7 @@ async function askWithoutReading(server: Server, path: string, count: number): P
   socket.write(framed(encode(ConnectRequest, hello)))
   await new Promise((resolve) => socket.once('data', resolve))
   socket.pause()
+
   const question = (xid: number) =>
     framed(
       concatBytes([

@@ -2,7 +2,7 @@
  * The question of chapter 00: two programs create znodes, and one of them ends. Which znodes are
  * left? A real tree computes the answer.
  */
-import { Prng } from '../../src/kernel/index.ts'
+import { ascending, Prng } from '../../src/kernel/index.ts'
 import { DataTree } from '../../src/tree/index.ts'
 import type { Question } from '../support/question.ts'
 
@@ -18,14 +18,17 @@ export function ask(seed: bigint): Question {
   const first = random.below(NAMES.length)
   const steps = NAMES.map((_, i) => {
     const name = NAMES[(first + i) % NAMES.length] as string
-    const [shell, ephemeral] = [random.pick([...SESSIONS.keys()]), i % 2 === 1]
+    const shell = random.pick([...SESSIONS.keys()])
+    const ephemeral = i % 2 === 1
     const owner = ephemeral ? (SESSIONS.get(shell) as bigint) : 0n
     tree.createNode(`/${name}`, null, [], owner, -1, 1n, 1n)
     return { name, shell, ephemeral }
   })
+
   const ends = random.pick(steps.filter(({ ephemeral }) => ephemeral)).shell
   const session = SESSIONS.get(ends) as bigint
   for (const path of [...tree.ephemeralsOf(session)]) tree.deleteNode(path, 2n)
+
   const left = listed(NAMES.filter((name) => tree.getNode(`/${name}`) !== undefined))
   const guesses = [
     left,
@@ -33,6 +36,7 @@ export function ask(seed: bigint): Question {
     listed(steps.filter(({ shell }) => shell !== ends).map(({ name }) => name)),
     listed(steps.filter(({ ephemeral }) => !ephemeral).map(({ name }) => name)),
   ]
+
   const commands = steps.map(
     ({ name, shell, ephemeral }) => `  ${shell}> create ${ephemeral ? '-e ' : ''}/${name}\n`,
   )
@@ -42,7 +46,7 @@ export function ask(seed: bigint): Question {
       commands.join('') +
       `  ${ends}> quit`,
     question: 'Which of these four znodes still exist?',
-    choices: [...new Set(guesses)].sort((a, b) => (a < b ? -1 : 1)),
+    choices: [...new Set(guesses)].sort(ascending),
     answer: left,
     because:
       'An ephemeral znode (-e) is deleted when the shell that created it quits. ' +

@@ -34,9 +34,11 @@ export interface Facts {
 export function factsOf(verifier: QuorumVerifier, sids: readonly Sid[], up = 0.99): Facts {
   const sets = setsOf(sids)
   const quorums = sets.filter((set) => verifier.containsQuorum(set))
+
   const failed = (set: ReadonlySet<Sid>) => sids.length - set.size
   // If the survivors are not a quorum, then too many servers have failed.
   const fatal = Math.min(...sets.filter((set) => !quorums.includes(set)).map(failed))
+
   return {
     smallest: Math.min(...quorums.map(({ size }) => size)),
     survives: fatal - 1,

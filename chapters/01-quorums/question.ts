@@ -2,7 +2,7 @@
  * The questions of chapter 01. The seed picks an ensemble and the failed servers, and the real
  * quorum verifiers compute the answer.
  */
-import { Prng, type Sid } from '../../src/kernel/index.ts'
+import { listOf, Prng, type Sid } from '../../src/kernel/index.ts'
 import { hierarchical, majority } from '../../src/quorum/index.ts'
 import type { Question } from '../support/question.ts'
 import { factsOf, outcome, range } from './counting.ts'
@@ -34,9 +34,11 @@ function stillServes(random: Prng): Question {
   const observers = 1 + random.below(3)
   const verifier = majority(range(1, voters))
   const up = range(1, voters + observers).filter(() => random.below(100) < 60)
+
   const voting = up.filter((sid) => verifier.votingMembers.has(sid))
   const serves = verifier.containsQuorum(new Set(up))
   const needed = Math.floor(voters / 2) + 1
+
   return {
     situation:
       `Servers 1 to ${voters} have a vote, ` +
@@ -56,9 +58,11 @@ function isQuorum(random: Prng): Question {
   const weightless = random.below(3) === 0 ? [7n, 8n, 9n] : []
   const verifier = hierarchical(GROUPS, new Map(weightless.map((sid) => [sid, 0])))
   const set = range(1, 9).filter(() => random.below(100) < 55)
+
   const weighty = [...GROUPS.values()].filter((members) => !weightless.includes(members[0] as Sid))
   const won = weighty.filter((members) => members.filter((sid) => set.includes(sid)).length > 1)
   const groups = weightless.length > 0 ? 'groups with a non-zero weight' : 'groups'
+
   return {
     situation:
       'Each of the three data centres is a group. ' +
@@ -74,9 +78,13 @@ function isQuorum(random: Prng): Question {
     because:
       `A quorum needs a majority in more than half of the ${groups}. ` +
       `Here, there are ${weighty.length} ${groups}, and this set has a majority in ` +
-      `${won.length < weighty.length ? won.length || 'none' : won.length === 2 ? 'both' : 'all'} ` +
-      'of them.',
+      `${countInWords(won.length, weighty.length)} of them.`,
   }
+}
+
+function countInWords(count: number, total: number): string {
+  if (count < total) return `${count || 'none'}`
+  return count === 2 ? 'both' : 'all'
 }
 
 function whatOutcome(random: Prng): Question {
@@ -89,6 +97,7 @@ function whatOutcome(random: Prng): Question {
     if (draw < 40) yes.add(sid)
     else if (draw < 75) no.add(sid)
   }
+
   const answer = outcome(verifier, yes, no)
   const needed = Math.floor(servers / 2) + 1
   const reasons = {
@@ -100,6 +109,7 @@ function whatOutcome(random: Prng): Question {
       `So far, the sale has been recorded by ${yes.size} of the ${servers} servers, ` +
       `and that number could still rise to ${servers - no.size}.`,
   }
+
   return {
     situation:
       `There are ${servers} servers. Servers that have recorded the sale: ${listed([...yes])}. ` +
@@ -120,6 +130,6 @@ const GROUPS: ReadonlyMap<bigint, readonly Sid[]> = new Map([
 
 function listed(sids: readonly Sid[], noun = ''): string {
   if (sids.length === 0) return 'none'
-  const text = sids.join(', ').replace(/, (?=[^,]*$)/, ' and ')
+  const text = listOf(sids)
   return noun === '' ? text : `${noun}${sids.length > 1 ? 's' : ''} ${text}`
 }

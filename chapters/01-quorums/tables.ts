@@ -27,10 +27,12 @@ const dataCentres = plainStory('THREE DATA CENTRES: servers 1 2 3 · 4 5 6 · 7 
   const groups = new Map([1, 2, 3].map((id) => [BigInt(id), range(3 * id - 2, 3 * id)]))
   const rules = [majority(sids), hierarchical(groups, new Map())]
   const facts = rules.map((rule) => factsOf(rule, sids))
+
   const without = (down: string) => {
     const up = new Set(sids.filter((sid) => !down.includes(`${sid}`)))
     return [`down: ${down}`, ...rules.map((rule) => (rule.containsQuorum(up) ? 'serves' : 'STOPS'))]
   }
+
   table([
     ['', 'majority', 'hierarchical'],
     ['smallest quorum', ...facts.map(({ smallest }) => smallest)],

@@ -29,6 +29,7 @@ export function narrate(world: PaxosWorld, { trace, caption }: Narration): Paxos
         state: world.chosen(slot).has(value) ? 'applied' : 'durable',
       })),
     })
+
   const learned = new Set<Slot>()
   world.trace = trace
   world.onStep = ({ host, machine, event, effects }) => {
@@ -36,9 +37,11 @@ export function narrate(world: PaxosWorld, { trace, caption }: Narration): Paxos
     const isOld = chosen !== undefined && learned.has(chosen.slot)
     if (chosen !== undefined) learned.add(chosen.slot)
     trace.step(host, machine, event, isOld ? effects.filter((one) => one.kind !== 'note') : effects)
+
     if (chosen || (machine === 'acceptor' && event.kind === 'message'))
       showAcceptor(world.server(host))
   }
+
   world.servers.forEach(showAcceptor)
   return world
 }

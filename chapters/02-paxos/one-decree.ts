@@ -46,7 +46,8 @@ const mostReported = (title: string, mistake: MistakeName | null) =>
     narration.remark(`After two attempts, ${whatIsChosen(world)} is chosen. Now s1 tries again.`)
     narrate(world, narration).partition('s4', 's5')
     attempt(world, 's1', 'Ada', ['s1', 's2', 's3'], ['s1', 's2', 's3'])
-    const [most, chosen] = [mostFrequent(world.server('s1')), whatIsChosen(world)]
+    const most = mostFrequent(world.server('s1'))
+    const chosen = whatIsChosen(world)
     narration.remark(`Most servers reported ${most}. Chosen in the whole story: ${chosen}.`)
   })
 

@@ -31,8 +31,10 @@ function whatToPropose(random: Prng): Question {
     name,
     proposal: random.below(4) === 0 ? null : someProposal(random, values),
   }))
+
   const proposals = reports.map(({ proposal }) => proposal)
   const highest = highestAccepted(proposals)
+
   const lines = reports.map(
     ({ name, proposal }) =>
       `  ${name}: ` +
@@ -57,9 +59,10 @@ function whatToPropose(random: Prng): Question {
 }
 
 function whetherToAccept(random: Prng): Question {
-  const [promised, ballot] = [someBallot(random), someBallot(random)]
+  const promised = someBallot(random)
+  const ballot = someBallot(random)
   const order = compareBallots(ballot, promised)
-  const words = order === 0 ? 'is equal to' : order > 0 ? 'is higher than' : 'is lower than'
+  const words = orderInWords(order)
   return {
     situation:
       `An acceptor has promised ballot ${formatBallot(promised)}. ` +
@@ -74,16 +77,23 @@ function whetherToAccept(random: Prng): Question {
   }
 }
 
+function orderInWords(order: number): string {
+  if (order === 0) return 'is equal to'
+  return order > 0 ? 'is higher than' : 'is lower than'
+}
+
 function whatStands(random: Prng): Question {
   const slot: Slot = 2 + random.below(2)
   const logs = ['s1', 's2'].map((name) => ({ name, log: someLog(random) }))
   const reports = logs.map(({ log }) => log.get(slot) ?? null)
+
   const formatLog = ({ name, log }: (typeof logs)[number]) => {
     const entries = [...log].map(
       ([at, { ballot, value }]) => `${at} = ${value} (${formatBallot(ballot)})`,
     )
     return `  ${name}: ${entries.join(', ') || 'nothing'}`
   }
+
   const highest = highestAccepted(reports)
   return {
     situation:

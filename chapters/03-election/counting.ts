@@ -53,10 +53,12 @@ function staggeredStart(seed: bigint, finalizeWait: Millis) {
     server.zxid = makeZxid(1n, server.sid === best ? 9n : BigInt(random.below(9)))
     return { at: random.below(SPREAD), sid: server.sid }
   })
+
   for (const { at, sid } of starts.sort((one, other) => one.at - other.at)) {
     world.sleep(at - world.now)
     world.start(sid)
   }
+
   const begun = world.now
   world.until(() => world.settled)
   return { bestLeads: world.role(best) === 'LEADING', time: world.now - begun }

@@ -19,6 +19,7 @@ export function whyItWon(
   )
   if (best?.server !== leader || second === undefined)
     return 'A quorum has voted for it, although another server had a better vote.'
+
   const adopted = `${second.server} has changed its vote to ${leader}`
   if (best.epoch > second.epoch)
     return `${adopted}, whose history is newer: it had entered a later epoch.`

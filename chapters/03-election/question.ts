@@ -9,7 +9,7 @@ import {
   stepElection,
   supersedes,
 } from '../../src/election/index.ts'
-import { formatId, makeZxid, Prng } from '../../src/kernel/index.ts'
+import { formatId, listOf, makeZxid, Prng } from '../../src/kernel/index.ts'
 import { majority } from '../../src/quorum/index.ts'
 import type { Question } from '../support/question.ts'
 import { voters } from './counting.ts'
@@ -27,15 +27,15 @@ function whoLeads(random: Prng): Question {
   const verifier = majority(sids)
   const candidates = sids.map((leader) => someProposal(random, leader))
   const down = new Set([random.pick(sids), random.pick(sids)])
+
   const here = candidates.filter(({ leader }) => !down.has(leader))
   const best = here.reduce((one, other) => (supersedes(other, one, verifier) ? other : one))
+
   const rows = candidates.map(
     (one) =>
       `  s${one.leader}${down.has(one.leader) ? ' †' : '  '}  currentEpoch ${one.peerEpoch}, ` +
       `last zxid ${formatId(one.zxid)}`,
   )
-  const latest = here.filter(({ peerEpoch }) => peerEpoch === best.peerEpoch)
-  const longest = latest.filter(({ zxid }) => zxid === best.zxid)
   return {
     situation:
       'There are five servers. The servers marked † are down. ' +
@@ -44,16 +44,31 @@ function whoLeads(random: Prng): Question {
     question: 'Which server is elected?',
     choices: here.map(({ leader }) => `s${leader}`),
     answer: `s${best.leader}`,
-    because:
-      latest.length === 1
-        ? `s${best.leader} is the only running server that has entered epoch ` +
-          `${best.peerEpoch}. The vote with the latest epoch wins, whatever the logs contain.`
-        : longest.length === 1
-          ? `${listed(latest)} are the running servers with the latest epoch, ` +
-            `${best.peerEpoch}. Among them, s${best.leader} has the highest zxid.`
-          : `${listed(longest)} are tied: they have entered the same epoch, ` +
-            'and their logs end with the same zxid. In a tie, the largest server number wins.',
+    because: whyElected(best, here),
   }
+}
+
+function whyElected(best: Proposal, running: readonly Proposal[]): string {
+  const latest = running.filter(({ peerEpoch }) => peerEpoch === best.peerEpoch)
+  if (latest.length === 1) {
+    return (
+      `s${best.leader} is the only running server that has entered epoch ` +
+      `${best.peerEpoch}. The vote with the latest epoch wins, whatever the logs contain.`
+    )
+  }
+
+  const longest = latest.filter(({ zxid }) => zxid === best.zxid)
+  if (longest.length === 1) {
+    return (
+      `${listed(latest)} are the running servers with the latest epoch, ` +
+      `${best.peerEpoch}. Among them, s${best.leader} has the highest zxid.`
+    )
+  }
+
+  return (
+    `${listed(longest)} are tied: they have entered the same epoch, ` +
+    'and their logs end with the same zxid. In a tie, the largest server number wins.'
+  )
 }
 
 /** The possible outcomes of a notification, keyed by the name of the machine's note. */
@@ -84,9 +99,11 @@ function whatNext(random: Prng): Question {
     ...someProposal(random, BigInt(1 + random.below(5))),
   }
   const own = random.below(5) === 0 ? { ...heard, leader: heard.leader } : someProposal(random, 2n)
+
   const state = createElection({ myid: 2n, learnerType: 'participant', configuration: voters(5) })
   state.logicalclock = BigInt(round - 1)
   stepElection(state, { kind: 'lookForLeader', ...own }, NOW)
+
   const { leader, zxid, peerEpoch } = heard
   const notification = {
     state: 'LOOKING',
@@ -105,6 +122,7 @@ function whatNext(random: Prng): Question {
   const seen = effects.flatMap((effect) =>
     effect.kind === 'note' && OUTCOMES.has(effect.name) ? [effect.name] : [],
   )[0]
+
   return {
     situation:
       `There are five servers. Server s2 is LOOKING in round ${round}. ` +
@@ -134,6 +152,5 @@ function formatVote({ leader, peerEpoch, zxid }: Proposal): string {
 }
 
 function listed(proposals: readonly Proposal[]): string {
-  const names = proposals.map(({ leader }) => `s${leader}`)
-  return `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
+  return listOf(proposals.map(({ leader }) => `s${leader}`))
 }

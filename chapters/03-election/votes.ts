@@ -44,6 +44,7 @@ const oldVote = (title: string, rules: Partial<WorldOptions>) =>
       world.kill(3n)
       world.sleep(SLOW_CHECK - 10 - world.now)
     })
+
     narration.fault('s3 is killed after round 1, and the connection between s1 and s2 breaks.')
     world.partition(1n, 2n)
     world.heal()

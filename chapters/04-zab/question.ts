@@ -58,6 +58,7 @@ function whatSurvives(disks: Disks, random: Prng): Question {
   const asked = Math.max(1, longest - random.below(2))
   const winner = winnerOf(disks)
   const survives = lengthOf(disks, winner) >= asked
+
   return {
     situation: situationOf(disks),
     question:
@@ -81,6 +82,7 @@ function howItReturns(disks: Disks): Question {
   const decision = decideSync(factsOf(disks, winner))
   assert(decision.kind !== 'LOG', 'the log in memory reaches back far enough')
   const { kind, zxid } = decision
+
   const then = goesOn
     ? `s${winner} sells one more seat (zxid ${formatId(makeZxid(NEXT, 1n))}), ` +
       `and then s${down} returns.`
@@ -99,6 +101,7 @@ function howItReturns(disks: Disks): Question {
       'but it never sends a TRUNC across the boundary of an epoch, because a Java follower ' +
       'cannot handle that. So it sends a copy of the whole database.',
   }
+
   return {
     situation: `${situationOf(disks)}\n\ns${winner} becomes the leader of epoch ${NEXT}. ${then}`,
     question: `What does s${winner} send to s${down} first?`,
@@ -113,6 +116,7 @@ function situationOf(disks: Disks): string {
   const seats = Array.from({ length: longest }, (_, i) => i)
   const row = (head: string, cells: readonly string[]) =>
     `  ${head.padEnd(5)}${cells.map((cell) => cell.padEnd(13)).join('')}`.trimEnd()
+
   const table = [
     row(
       '',
@@ -129,6 +133,7 @@ function situationOf(disks: Disks): string {
       ),
     ),
   ]
+
   return (
     `Three servers are in epoch ${EPOCH}. Their leader, s${disks.down}, has failed (†). ` +
     `This is what their disks contain:\n\n${table.join('\n')}`
@@ -153,6 +158,7 @@ function factsOf(disks: Disks, winner: number) {
   )
   if (disks.goesOn) zxids.push(makeZxid(NEXT, 1n))
   for (const zxid of zxids) committedLog.add({ zxid, bytes: new Uint8Array(0) })
+
   const lastProposed = makeZxid(NEXT, disks.goesOn ? 1n : 0n)
   return {
     peerLastZxid: lastOf(disks, disks.down),

@@ -15,6 +15,7 @@ export const stat = story('THE STAT of a znode', ONE_SERVER, async (sim, { table
     const { stat } = await app.getData('/hall')
     rows.push([sim.server(1).log.at(-1)?.zxid, label, ...FIELDS.map((field) => stat[field])])
   }
+
   await after('create /hall', app.create('/hall'))
   await after('create /hall/1', app.create('/hall/1'))
   await after('setData /hall', app.setData('/hall', 'new plan'))
@@ -22,6 +23,7 @@ export const stat = story('THE STAT of a znode', ONE_SERVER, async (sim, { table
   await after('create /hall/2', app.create('/hall/2'))
   await after('delete /hall/1', app.delete('/hall/1'))
   await after('setACL /hall', app.setACL('/hall', [ALL_MAY_READ]))
+
   table(rows)
 })
 

@@ -13,12 +13,14 @@ export function ask(seed: bigint): Question {
   const server = new Preparer()
   server.carryOut(create('/queue'))
   const children = () => [...(server.database.tree.getNode('/queue')?.children ?? [])]
+
   const requests: Request[] = []
   while (requests.length < 7) {
     const request = randomRequest(random, children(), requests.length)
     server.carryOut(request)
     requests.push(request)
   }
+
   const creations = server.database.tree.getNode('/queue')?.cversion ?? 0
   const highest = Math.max(
     -1,
@@ -26,8 +28,10 @@ export function ask(seed: bigint): Question {
       .map((name) => Number(name.slice(2)))
       .filter(Number.isInteger),
   )
+
   const { txn } = server.carryOut(TAKE)[0]!
   const answer = 'path' in txn ? txn.path.slice(7) : ''
+
   const guesses = [
     creations,
     children().length,
@@ -38,6 +42,7 @@ export function ask(seed: bigint): Question {
   const choices = [...new Set(guesses.map((guess) => sequencePath('n-', guess)))].sort((a, b) =>
     a.localeCompare(b),
   )
+
   return {
     situation:
       '/queue has just been created, and has no children. Then these requests arrive:\n\n' +

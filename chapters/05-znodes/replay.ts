@@ -21,7 +21,9 @@ export const replayRequests = plainStory(
   'A FIRST VERSION: every server carries out every request',
   ({ seed, remark, table }) => {
     const random = new Prng(seed)
-    const [s1, s2, s3] = [new Preparer(), new Preparer(), new Preparer()]
+    const s1 = new Preparer()
+    const s2 = new Preparer()
+    const s3 = new Preparer()
     for (const server of [s1, s2, s3]) server.wall += random.below(4000)
     const rows: unknown[][] = [['', 'request', 's1', 's2', 's3']]
     const restarted = snapshotOf(s3.database, (request) => {
@@ -42,7 +44,9 @@ export const replayTransactions = plainStory(
   'THE RULE: the leader works out the result, and all servers apply it',
   { messages: ['request', 'PROPOSAL'] },
   ({ trace, remark, table }) => {
-    const [leader, s2, s3] = [new Preparer(), new ZKDatabase(), new ZKDatabase()]
+    const leader = new Preparer()
+    const s2 = new ZKDatabase()
+    const s3 = new ZKDatabase()
     const log: Transaction[] = []
     const restarted = snapshotOf(s3, (request) => {
       trace.recordMessage('app', 's1', 'request', request.text)

@@ -25,11 +25,13 @@ const sessionIsConnection: CreateServer = (settings) => {
 const everyServerExpires: CreateServer = (settings) => {
   const peer = createPeer(settings)
   const deadlines = new Map<SessionId, Millis>()
+
   const touch = peer.touch.bind(peer)
   peer.touch = (session, timeout, now) => {
     deadlines.set(session, now.elapsed + timeout)
     touch(session, timeout, now)
   }
+
   const tick = peer.clients.tick.bind(peer.clients)
   peer.clients.tick = (now) => {
     tick(now)
@@ -39,6 +41,7 @@ const everyServerExpires: CreateServer = (settings) => {
       endSession(peer, session, now)
     }
   }
+
   return peer
 }
 

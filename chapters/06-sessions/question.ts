@@ -14,11 +14,13 @@ export function ask(seed: bigint): Question {
   const touches = [start]
   while (touches.length < 3)
     touches.push((touches.at(-1) as Millis) + 1 + random.below(timeout - 1))
+
   const last = touches.at(-1) as Millis
   const deadline = deadlineOf(tick, timeout, touches)
   const choices = [...new Set([deadline, last + timeout, deadline - tick, deadline + tick])]
     .sort((a, b) => a - b)
     .map((time) => `${time}`)
+
   return {
     situation:
       `A tick is ${tick} ms, and the session timeout is ${timeout} ms. ` +

@@ -12,9 +12,11 @@ const sale: Script = async (sim, { remark, quietly }) => {
   void watch.then(() => {
     seat = '(has changed)'
   })
+
   await app.setData('/seat-1', 'Ada')
   await app.setData('/free', '38')
   await sim.sleep(30)
+
   const free = await board.getData('/free')
   const shown = `seat 1: ${seat}, free: ${free.data}`
   await board.exists('/free')
@@ -28,6 +30,7 @@ const createServer: CreateServer = (settings) => {
     const final = committerOf(role)['next']
     const notify = final.notify.bind(final)
     const reply = final['reply'].bind(final)
+
     const waiting: (() => void)[] = []
     let due: typeof waiting = []
     final.notify = (...event) => {

@@ -12,6 +12,7 @@ export function ask(seed: bigint): Question {
   const random = new Prng(seed)
   const watches = new Watches()
   const there = new Set(['/hall', '/hall/1'])
+
   const steps: string[] = []
   const events: string[] = []
   while (steps.length < 7) {
@@ -21,6 +22,7 @@ export function ask(seed: bigint): Question {
     if (typeof step !== 'string')
       for (const { type, path } of watches.fire(step)) events.push(`${type} ${path}`)
   }
+
   const wrong = [events.length - 1, events.length + 1, events.length + 2].filter(
     (count) => count >= 0,
   )
@@ -45,10 +47,12 @@ function set(random: Prng, watches: Watches, there: ReadonlySet<string>): string
     watches.addWatch('/hall', BOARD, 'PERSISTENT_RECURSIVE')
     return 'board: addWatch /hall, persistent recursive'
   }
+
   if (!there.has(path)) {
     watches.addData(path, BOARD)
     return `board: exists ${path}, with a watch → NONODE`
   }
+
   if (kind < 4) watches.addData(path, BOARD)
   else watches.addChild(path, BOARD)
   return `board: ${kind < 4 ? 'getData' : 'getChildren'} ${path}, with a watch`

@@ -44,6 +44,7 @@ export function verdictOn(log: Uint8Array): {
     [snapshotFile(0n), snapshot],
     [logFile(1n), log],
   ])
+
   const state = newRecovery(new ZKDatabase(), 0)
   const now = { elapsed: 0, wall: NOON }
   const effects = [...recovery.step(state, { kind: 'start' }, now)]

@@ -10,13 +10,16 @@ export function ask(seed: bigint): Question {
   const random = new Prng(seed)
   const count = 3 + random.below(3)
   const { bytes, starts } = logOf(['Ada', 'Ben', 'Cleo', 'Dan', 'Eve'].slice(0, count))
+
   /** The first record that was not yet durable when the power failed. */
   const unsaved = 1 + random.below(count - 1)
   const isFlipped = random.below(3) === 0
   // Flip a bit in a durable record, which a client may have seen confirmed.
   const index = isFlipped ? random.below(unsaved) : unsaved + random.below(count - unsaved)
-  const [start = 0, end = 0] = [starts[index], starts[index + 1]]
+  const start = starts[index] ?? 0
+  const end = starts[index + 1] ?? 0
   const which = `record ${formatId(BigInt(index + 1))}`
+
   const torn: readonly (readonly [string, Uint8Array])[] = [
     [
       `Now the file ends in the middle of ${which}.`,
@@ -37,12 +40,14 @@ export function ask(seed: bigint): Question {
         withBytes(bytes, start + 44, [(bytes[start + 44] as number) ^ 1]),
       ]
     : random.pick(torn)
+
   const { last, damage } = verdictOn(damaged)
   const answer =
     damage === null ? `it starts, and its history ends with ${formatId(last)}` : REFUSES
   const others = [index, count].map(
     (zxid) => `it starts, and its history ends with ${formatId(BigInt(zxid))}`,
   )
+
   const together =
     unsaved + 1 === count
       ? `only record ${formatId(BigInt(count))}`

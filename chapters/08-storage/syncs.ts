@@ -36,6 +36,7 @@ export const groupCommit = story(
     sim.ensemble.listeners.push(({ fact }) => {
       if (fact.kind === 'flushed') syncs++
     })
+
     const rows: unknown[][] = [['sales at once', 'syncs', 'all answered after', 'sales a second']]
     for (const length of [1, 10, 100, 1000]) {
       const begin = sim.now

@@ -20,12 +20,14 @@ export const unfenced = story('A FIRST VERSION: no gate', QUIET, async (sim, { t
         await zk.sleep(500)
       }
     })
+
   const p1 = printer('p1', ['1', '2'])
   await sim.sleep(100)
   sim.process('p1').pause()
   await printer('p2', ['2'])
   sim.process('p1').resume()
   await p1
+
   table(printed)
 })
 
@@ -33,6 +35,7 @@ export const lostAnswer = story('THE ANSWER IS LOST', QUIET, async (sim, { table
   const leader = await sim.leader()
   const app = await sim.client('app', { servers: [leader] })
   const rows = [['parent', 'znode', '']]
+
   const loseAnswer = async (parent: string, create: () => Promise<string>) => {
     await app.create(parent)
     const creating = create()
@@ -41,10 +44,12 @@ export const lostAnswer = story('THE ANSWER IS LOST', QUIET, async (sim, { table
     sim.cut(leader, sim.process('app'))
     await sim.until(() => app.state().session === 'SUSPENDED')
     sim.heal()
+
     const mine = await creating
     for (const { name } of lineOf((await app.getChildren(parent)).children))
       rows.push([parent, name, `${mine.endsWith(name) ? 'known' : 'unknown'} to its client`])
   }
+
   await loseAnswer('/stubborn', () => createStubbornly(app, '/stubborn/n-'))
   await loseAnswer('/lock', async () => (await new Lock(app, '/lock').acquire()).path)
   table(rows)
@@ -74,6 +79,7 @@ export const barrier = story('A BARRIER for two stagehands', QUIET, async (sim, 
       await curtain.leave()
       progress[name] = 'has left'
     }
+
     void pull('ben')
     await sim.sleep(200)
     sim.process('ben').pause()
@@ -103,13 +109,15 @@ export const queue = story('A QUEUE with two sellers', QUIET, async (sim, { tabl
 
 /** Two sellers take two of four seats each: from a naive queue, and then from the recipe. */
 export async function sellReturnedSeats(sim: Simulation) {
-  const [c1, c2] = [await sim.client('c1'), await sim.client('c2')]
+  const c1 = await sim.client('c1')
+  const c2 = await sim.client('c2')
   await c1.create('/returned')
   for (const seat of ['seat 1', 'seat 2', 'seat 3', 'seat 4']) {
     await c1.create('/returned/n-', { data: seat, mode: 'PERSISTENT_SEQUENTIAL' })
     await new Queue(c1, '/queue').put(seat)
   }
   await sim.sleep(100)
+
   const sell = (take: (zk: ZooKeeper) => Promise<string>) =>
     Promise.all([c1, c2].map(async (zk) => [await take(zk), await take(zk)]))
   const naive = await sell((zk) => takeFirst(zk, '/returned'))

@@ -60,7 +60,8 @@ async function readersAndWriter(zk: ZooKeeper): Promise<string> {
 
 async function desks(zk: ZooKeeper): Promise<string> {
   const two = new Semaphore(zk, '/desks', 2)
-  const [first] = [await two.acquire(), await two.acquire()]
+  const first = await two.acquire()
+  await two.acquire()
   let third = 'waits'
   const waiting = two.acquire().then(() => (third = 'gets one'))
   await zk.sleep(100)

@@ -10,9 +10,11 @@ export function ask(seed: bigint): Question {
   const voters = random.pick([3, 4, 5, 6, 7])
   const observers = random.pick([0, 1, 2, 3])
   const via = random.pick(['leader', 'follower'] as const)
+
   const { total, names } = packetsOfAWrite({ seed, voters, observers })[via]
   const count = (packet: string) => names.filter((name) => name === packet).length
   const parts = PACKETS.filter((name) => count(name) > 0).map((name) => `${count(name)} ${name}`)
+
   const observersInWords = ['no observers', 'one observer'][observers] ?? `${observers} observers`
   return {
     situation:

@@ -1,13 +1,10 @@
 /** The question of chapter 11: which side of a network partition keeps serving? */
-import { Prng } from '../../src/kernel/index.ts'
+import { listOf, Prng } from '../../src/kernel/index.ts'
 import { majority } from '../../src/quorum/index.ts'
 import type { Question } from '../support/question.ts'
 
 /** Numbers in words: "Data centre 1 has 2 running servers" is hard to read. */
 const COUNTS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven']
-
-/** "s1, s2 and s3" */
-const LIST = new Intl.ListFormat('en-GB')
 
 export function ask(seed: bigint): Question {
   const random = new Prng(seed)
@@ -16,13 +13,15 @@ export function ask(seed: bigint): Question {
   const places = 2 + random.below(2)
   const at = new Map(servers.map((server) => [server, random.below(places)]))
   const down = servers.filter(() => random.below(6) === 0)
+
   const verifier = majority(servers.map(BigInt))
   const groups = Array.from({ length: places }, (_, place) =>
     servers.filter((server) => at.get(server) === place),
   )
   const alive = groups.map((group) => group.filter((server) => !down.includes(server)))
   const winner = alive.findIndex((group) => verifier.containsQuorum(new Set(group.map(BigInt))))
-  const named = (group: readonly number[]) => LIST.format(group.map((server) => `s${server}`))
+
+  const named = (group: readonly number[]) => listOf(group.map((server) => `s${server}`))
   const placed = groups.map(
     (group, place) => `Data centre ${place + 1} contains ${named(group) || 'no voters'}.`,
   )
@@ -33,6 +32,7 @@ export function ask(seed: bigint): Question {
   )
   const failed =
     down.length === 1 ? `Server ${named(down)} is down.` : `Servers ${named(down)} are down.`
+
   return {
     situation:
       `The theatre has ${COUNTS[size]} voters and ${COUNTS[places]} data centres. ` +

@@ -11,10 +11,12 @@ export const restarts = story(
       while (due.length > 0) {
         const next = due.find(({ mode }) => mode === first) ?? due[0]!
         due = due.filter((server) => server !== next)
+
         const since = sim.now
         next.kill()
         await sim.leader()
         longest = Math.max(longest, sim.now - since)
+
         next.start()
         await sim.serving()
         await sim.sleep(500)

@@ -39,7 +39,8 @@ export async function script(sim: Simulator, rules = RULES): Promise<Outcome> {
   }
 
   // Each call tries the providers on the list until one answers.
-  let [retries, failed] = [0, 0]
+  let retries = 0
+  let failed = 0
   const call = async (times: number) => {
     for (let i = 0; i < times; i++) {
       if (list.some(answers)) retries += list.findIndex(answers)

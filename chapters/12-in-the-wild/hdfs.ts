@@ -53,7 +53,8 @@ async function readOrNull(zk: ZooKeeper, path: string) {
 
 /** nn1 is active and freezes. nn2 takes over, and nn3 stands by. Then nn1 wakes up, if it can. */
 export async function script(sim: Simulation, rules = RULES): Promise<Outcome> {
-  let [active, clash] = ['', '']
+  let active = ''
+  let clash = ''
   const stopped = new Set<string>()
   const stop = (name: string) => {
     stopped.add(name)

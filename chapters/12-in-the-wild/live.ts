@@ -46,23 +46,27 @@ async function failover(servers: string, folder: string, fences: boolean): Promi
     const args = ['--import', 'tsx', SCRIPT, servers, folder, name, fences ? 'yes' : 'no']
     return spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'inherit'] })
   }
+
   const processes: ChildProcess[] = []
   try {
     const nn1 = start('nn1')
     processes.push(nn1)
     await until(() => edits().includes('nn1 edit'))
+
     console.log('nn1 is active and writing. The demo freezes nn1 (SIGSTOP) and starts nn2.')
     nn1.kill('SIGSTOP')
     processes.push(start('nn2'))
     await until(() => edits().includes('nn2 is active'))
     if (edits().includes('nn2 kills nn1'))
       console.log('nn2 has the lock, finds nn1 in the breadcrumb, and kills nn1 (SIGKILL).')
+
     console.log('nn2 is active. The demo tries to wake nn1 up (SIGCONT).')
     nn1.kill('SIGCONT')
     await new Promise((resolve) => setTimeout(resolve, AFTERWARDS))
   } finally {
     await Promise.all(processes.map(end))
   }
+
   const lines = edits()
   const late = lines.slice(lines.indexOf('nn2 is active')).includes('nn1 edit')
   console.log(`Writes by nn1 after nn2 became active: ${late ? 'SOME' : 'none'}.\n`)

@@ -2,7 +2,7 @@
  * The questions of chapter 12: which process must be fenced, recovered or obeyed? The protocols'
  * own rules compute the answer.
  */
-import { Prng } from '../../src/kernel/index.ts'
+import { ascending, Prng } from '../../src/kernel/index.ts'
 import type { Question } from '../support/question.ts'
 import { leftBehind } from './hbase.ts'
 import { Broker, RULES } from './kafka.ts'
@@ -32,6 +32,7 @@ function whomToStop(random: Prng): Question {
     story.push(`  nn${i} freezes after step ${STEPS.indexOf(step) + 1}.`)
     if (STEPS.indexOf(step) >= STEPS.indexOf('has left its breadcrumb')) breadcrumb = `nn${i}`
   }
+
   const names = Array.from({ length: count }, (_, i) => `nn${i + 1}`)
   const steps = STEPS.map((step, i) => `  ${i + 1}  it ${step}`)
   return {
@@ -54,12 +55,16 @@ function whomToStop(random: Prng): Question {
 function whomToRecover(random: Prng): Question {
   const all = ['rs1', 'rs2', 'rs3', 'rs4']
   const drawn = () => all.filter(() => random.below(3) > 0)
-  const [logs, there, seen] = [drawn(), drawn(), drawn()]
+  const logs = drawn()
+  const there = drawn()
+  const seen = drawn()
+
   const answer = leftBehind(logs, there)
   const listed = (names: readonly string[]) => (names.length === 0 ? 'none' : names.join(', '))
   const choices = [
     ...new Set([answer, leftBehind(seen, there), leftBehind(all, there), logs].map(listed)),
-  ].sort((a, b) => (a < b ? -1 : 1))
+  ].sort(ascending)
+
   return {
     situation:
       'A master fails, and another one takes over. This is what the new master finds:\n\n' +

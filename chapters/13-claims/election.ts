@@ -52,7 +52,8 @@ const clientModes: Claim = {
     'Only a server can run in standalone mode or follower mode. A client has a connection and ' +
     'a session. The session continues even when a server changes its mode.',
   async script(sim, { found }) {
-    const [leader, server] = [await sim.leader(), sim.followers.at(-1)!]
+    const leader = await sim.leader()
+    const server = sim.followers.at(-1)!
     const app = await sim.client('app', { servers: [server] })
     const before = app.state()
     found('mode' in before, `the state of a client has only: ${Object.keys(before).join(', ')}`)
@@ -76,7 +77,9 @@ const onlyTheLeader: Claim = {
     for (const seat of ['/seat-1', '/seat-2']) await app.create(seat).then(() => app.exists(seat))
     const byFollowers = (name: string) =>
       sent(name).filter(({ from }) => sim.followers.some((one) => one.name === from)).length
-    const [replies, writes, acks] = ['reply', 'REQUEST', 'ACK'].map(byFollowers)
+    const replies = byFollowers('reply')
+    const writes = byFollowers('REQUEST')
+    const acks = byFollowers('ACK')
     found(replies === 0, `the followers answered ${replies} requests of a client`)
     found(writes === 0, `the followers passed on ${writes} writes`)
     found(acks === 0, `the followers sent ${acks} acknowledgements`)
@@ -95,7 +98,8 @@ const storms: Claim = {
   async plain({ table, seed }) {
     const rows: unknown[][] = [['servers that start', 'notifications', 'per pair']]
     for (const servers of [3, 5, 7, 9]) {
-      const [sim, conversation] = [new Simulator(runtime, { servers, seed }), new Conversation()]
+      const sim = new Simulator(runtime, { servers, seed })
+      const conversation = new Conversation()
       let votes = 0
       sim.ensemble.world.onStep = (step) => {
         votes += conversation.observe(step).filter(({ name }) => name === 'VOTE').length
@@ -120,10 +124,8 @@ export const election = [chosenLeader, roles, clientModes, onlyTheLeader, storms
 
 /** A server in its second round receives a vote of the first round. */
 function countsOldRound(configuration: EnsembleConfiguration): boolean {
-  const [now, empty] = [
-    { elapsed: 0, wall: 0 },
-    { zxid: 0n, peerEpoch: 0n },
-  ]
+  const now = { elapsed: 0, wall: 0 }
+  const empty = { zxid: 0n, peerEpoch: 0n }
   const state = createElection({ myid: 1n, learnerType: 'participant', configuration })
   for (let i = 0; i < 2; i++)
     stepElection(state, { kind: 'lookForLeader', leader: 1n, ...empty }, now)

@@ -58,13 +58,16 @@ const twoLeaders: Claim = {
     const [mate, ...rest] = sim.followers
     const app = await sim.client('app', { servers: [old] })
     await sim.sleep(50)
+
     sim.partition(old, mate!)
     const sale = outcomeOf(app.create('/seat-1', { data: 'Ada' }))
     await sim.until(() => rest.some(({ mode }) => mode === 'leader'))
     const leaders = sim.servers.filter(({ mode }) => mode === 'leader')
     found(leaders.length === 1, `these servers believe that they lead: ${leaders.join(' and ')}`)
+
     const web = await sim.client('web', { servers: rest })
-    const [ben, ada] = [await outcomeOf(web.create('/seat-1', { data: 'Ben' })), await sale]
+    const ben = await outcomeOf(web.create('/seat-1', { data: 'Ben' }))
+    const ada = await sale
     const seen = `a write to ${old} ends with ${ada}, and one to the other side with ${ben}`
     found((ada === 'ok') !== (ben === 'ok'), seen)
     found(old.mode !== 'leader', `by then, ${old} is ${old.mode ?? 'no longer serving'}`)
@@ -85,16 +88,19 @@ const fifo: Claim = {
     const app = await sim.client('app', { servers: sim.followers })
     const send = (first: number, length: number) =>
       Array.from({ length }, (_, i) => outcomeOf(app.create(`/${first + i}`)))
+
     const early = send(0, 4000)
     await early[1500]
     old.kill()
     const outcomes = await Promise.all(early)
     await app.connected()
     outcomes.push(...(await Promise.all(send(4000, 1000))))
+
     const leader = await sim.serving()
     const order = leader.log.flatMap(({ paths }) => paths.map((path) => Number(path.slice(1))))
     const how = ascends(order) ? 'all in order' : 'OUT OF ORDER'
     found(ascends(order), `of a client's 5000 writes, ${order.length} are applied, ${how}`)
+
     const lost = outcomes.filter((one, i) => one === 'ok' && leader.dataOf(`/${i}`) === null)
     found(lost.length === 0, `${lost.length} confirmed writes are missing`)
   },
@@ -110,7 +116,8 @@ const allOrNone: Claim = {
     'Suppose a leader logs a write, but fails before any other server receives it. ' +
     'When the old leader comes back as a follower, it deletes that write.',
   async script(sim, { found }) {
-    const [old, away] = [await sim.leader(), sim.followers[0]!]
+    const old = await sim.leader()
+    const away = sim.followers[0]!
     const app = await sim.client('app', { servers: [old] })
     const having = (seat: string) => sim.servers.filter((one) => one.dataOf(seat) !== null).length
     away.kill()

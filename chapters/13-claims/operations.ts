@@ -39,22 +39,27 @@ const noFirewall: Claim = {
     const { network } = sim.ensemble.world
     const connect = network.connect.bind(network)
     const used = new Set<number>()
+
     const restartWithout = async (closed: number | 'none') => {
       const open = [2181, 2888, 3888].filter((port) => port !== closed)
       network.connect = (host, id, address, port, timeout) => {
         used.add(port)
         connect(host, id, open.includes(port) ? address : 'no way through', port, timeout)
       }
+
       for (const server of sim.servers) server.kill()
       for (const server of sim.servers) server.start()
       await sim.sleep(5000)
+
       const serving = sim.servers.filter(({ mode }) => mode !== null).length
       const app = sim.newClient(`app-${closed}`, { timeout: 4000 })
       return [open.join(' '), serving, await outcomeOf(app.create(`/${closed}`))]
     }
+
     const rows = [await quietly(() => restartWithout('none'))]
     for (const port of [3888, 2888, 2181]) rows.push(await quietly(() => restartWithout(port)))
     table([['open ports', 'servers serving', 'result of a write'], ...rows])
+
     found(rows[0]![2] !== 'ok', `with only three ports open, a write returns ${rows[0]![2]}`)
     found(used.size > 3, `the servers and clients used these ports: ${[...used].join(', ')}`)
   },

@@ -60,12 +60,14 @@ const acceptorsWait: Claim = {
     world.onStep = ({ host, machine, event }) => {
       if (host === 's2' && machine === 'acceptor' && event.kind === 'message') heard.add(event.from)
     }
+
     world.ask('s1', { kind: 'propose', value: 'Ada' })
     for (const kind of ['prepare', 'accept'] as const) {
       world.pass(kind, 's1', 's2')
       const answer = world.letters.findLast(({ from }) => from === 's2')?.message.kind
       const seen = `s2 answers "${kind}" with "${answer}" after hearing from ${heard.size} of 5`
       found(world.verifier.containsQuorum(heard), seen)
+
       if (kind === 'prepare') world.pass('prepare', 's1', 's1', 's3')
       world.exchange(({ message }) => message.kind === 'promise')
     }
@@ -103,7 +105,8 @@ const onlyGreater: Claim = {
     'It must still accept the promised number itself. ' +
     'Otherwise, it would reject the very proposal that the promise was for.',
   plain({ found }) {
-    const [strict, real] = [insist('strictly-greater'), insist(null)]
+    const strict = insist('strictly-greater')
+    const real = insist(null)
     const end = ({ chosen, last }: typeof real) => `${chosen} is chosen by attempt ${last}`
     found(strict.chosen === 'Ada', `if acceptors accept only higher numbers, ${end(strict)}`)
     found(real.chosen !== 'Ada', `if they also accept the promised number, ${end(real)}`)
@@ -120,6 +123,7 @@ function leadsWithEmptyLog(): boolean {
   world.exchange()
   world.ask('s3', { kind: 'propose', value: '/seat-1 Ada' })
   world.exchange()
+
   world.powerOff('s3')
   const isEmpty = world.server('s1').acceptor.accepted.size === 0
   for (let i = 0; i < 2; i++) {

@@ -25,16 +25,19 @@ export const readsFromMemory = ({ found, fault }: Report) =>
   withServers(1, async (ensemble, folder) => {
     await using zk = createClient({ servers: ensemble.connectString })
     await zk.create('/seat-1', { data: 'Ada' })
+
     const maps = `/proc/${ensemble.members[0]?.process?.pid}/maps`
     if (fs.existsSync(maps)) {
       const mapped = fs.readFileSync(maps, 'utf8').split(folder).length - 1
       found(mapped > 0, `the server has mapped ${mapped} files of its data folder into memory`)
     }
+
     // File by file, because Windows does not rename a folder in which a file is open.
     const files = path.join(folder, 'server.1', 'data', 'version-2')
     for (const name of fs.readdirSync(files))
       fs.renameSync(path.join(files, name), path.join(folder, name))
     fault('The log and the snapshot are moved away while the server is running.')
+
     const { data } = await zk.getData('/seat-1')
     found(data === null, `a read still works without these files: seat 1 belongs to ${data}`)
   })
@@ -76,9 +79,11 @@ function isValidConfiguration(file: string): boolean {
 
 export const confidential = ({ found }: Report) =>
   inFolder(async (folder) => {
-    const [plain, secure] = [await freePort(), await freePort()]
+    const plain = await freePort()
+    const secure = await freePort()
     const authority = new Authority(propertyPath(folder))
     const store = authority.issue('server', '/CN=theatre')
+
     const file = path.join(folder, 'zoo.cfg')
     const tls =
       `secureClientPort=${secure}\nsecureClientPortAddress=${HOST}\n` +
@@ -90,11 +95,13 @@ export const confidential = ({ found }: Report) =>
         `clientPortAddress=${HOST}\nadmin.enableServer=false\n${tls}`,
     )
     fs.mkdirSync(path.join(folder, 'data'))
+
     const server = await runServer(loadConfiguration(file, {}), createPeer, () => {})
     try {
       await until(
         async () => (await askWord(HOST, plain, 'srvr', 1000))?.includes('Mode: ') ?? false,
       )
+
       const overheard = [
         await listenIn(plain),
         await listenIn(secure, { ca: fs.readFileSync(authority.file) }),
@@ -128,6 +135,7 @@ async function listenIn(port: number, tls?: TlsOptions): Promise<Buffer> {
     }
   })
   await new Promise<void>((resolve) => spy.listen(0, HOST, resolve))
+
   await using zk = createClient({
     servers: `${HOST}:${(spy.address() as net.AddressInfo).port}`,
     tls,

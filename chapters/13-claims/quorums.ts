@@ -58,7 +58,9 @@ const scale: Claim = {
     found(passedOn === 0, `5 servers answer a read each, and ${passedOn} of them ask the leader`)
     const cost = (voters: number, observers = 0) =>
       packetsOfAWrite({ seed, voters, observers }).leader.total
-    const [three, seven, observed] = [cost(3), cost(7), cost(3, 4)]
+    const three = cost(3)
+    const seven = cost(7)
+    const observed = cost(3, 4)
     found(seven <= three, `one write costs ${three} packets with 3 voters, and ${seven} with 7`)
     found(observed < seven, `with 3 voters and 4 observers, it costs ${observed} packets`)
   },

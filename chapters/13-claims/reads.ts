@@ -75,12 +75,15 @@ const knownToAll: Claim = {
     const zxid = (await sellUnseen()).stat.mzxid
     const logged = sim.servers.filter(({ log }) => log.some((entry) => entry.zxid === zxid))
     found(logged.length >= 2, `at the app's "ok", ${logged.join(' and ')} have logged the change`)
+
     const having = sim.servers.filter((one) => one.dataOf('/seat-1') === 'Ada')
     found(
       having.length === 3,
       `at that moment, ${having.length} of 3 servers can show it to clients`,
     )
-    const [since, { tickTime, syncLimit }] = [sim.now, behind.member.settings]
+
+    const since = sim.now
+    const { tickTime, syncLimit } = behind.member.settings
     await sim.until(() => behind.mode === null)
     const ticks = (sim.now - since) / tickTime
     const seen = `${behind} serves old data for ${ticks.toFixed(1)} ticks`
@@ -100,8 +103,10 @@ const oneImage: Claim = {
     const { leader, behind, sellUnseen } = await freeSeat(sim)
     const web = await sim.client('web', { servers: [leader, behind] })
     await sellUnseen()
-    const [here, there] = [await ownerOf(web), behind.dataOf('/seat-1')]
+    const here = await ownerOf(web)
+    const there = behind.dataOf('/seat-1')
     found(here === there, `web reads "${here}" from ${leader}, while ${behind} has "${there}"`)
+
     sim.cut(sim.process('web'), leader)
     sim.process('web').disconnect()
     await sim.sleep(1000)
@@ -110,6 +115,7 @@ const oneImage: Claim = {
       sent('CONNECT').some(({ from, to }) => from === 'web' && to === behind.name) &&
       !sent('REVALIDATE').some(({ from }) => from === behind.name)
     found(turnedAway, `${behind} ${turnedAway ? 'refuses' : 'DOES NOT REFUSE'} web's connection`)
+
     behind.heal()
     await web.connected()
     const seen = await ownerOf(web)
@@ -160,7 +166,8 @@ export const reads = [
 
 /** The app uses the leader. The reader uses a follower, which misses the sale of `sellUnseen`. */
 async function freeSeat(sim: Simulator) {
-  const [leader, behind] = [await sim.leader(), sim.followers[0]!]
+  const leader = await sim.leader()
+  const behind = sim.followers[0]!
   const app = await sim.client('app', { servers: [leader] })
   await app.create('/seat-1', { data: 'free' })
   const reader = await sim.client('reader', { servers: [behind] })

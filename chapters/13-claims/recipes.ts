@@ -19,15 +19,18 @@ const releasedAtOnce: Claim = {
   async script(sim, { found }) {
     const lock = async (name: string) =>
       new Lock(await sim.client(name, { timeout: 2000 }), '/lock').acquire()
+
     const { path } = await lock('p1')
     const since = sim.now
     sim.process('p1').partition()
     await sim.sleep(1000)
     const znode = (await sim.leader()).dataOf(path)
     found(znode === null, `one second later, the znode of the holder p1 ${fateOf(znode)}`)
+
     const second = await lock('p2')
     const believes = second.isHeld
     found(believes, `${seconds(sim.now - since)} after the partition, p2 gets the lock`)
+
     sim.process('p2').pause()
     const third = await lock('p3')
     const gate = admits(third.token, second.token) ? 'accepts' : 'refuses'
@@ -48,13 +51,16 @@ const noLivelock: Claim = {
   async script(sim, { found }) {
     // The crowd's packets stay out of the trace.
     sim.ensemble.world.onStep = null
-    const [app, web] = [await sim.client('app'), await sim.client('web')]
+    const app = await sim.client('app')
+    const web = await sim.client('web')
     const { inOrder } = await crowdAt(app, '/line', 100, 'each watches one')
     found(inOrder, `100 waiting clients get a lock ${inOrder ? 'in order' : 'OUT OF ORDER'}`)
+
     await new Lock(await sim.client('holder'), '/stalls').acquire()
     sim.process('holder').kill()
     const outcome = await outcomeOf(new Lock(app, '/stalls').acquire())
     found(outcome === 'ok', `the next client's request for that lock ends with ${outcome}`)
+
     await new Lock(web, '/balcony').acquire()
     let waiting = 2
     void new Lock(app, '/balcony').acquire().then(() => waiting--)
@@ -99,12 +105,14 @@ const toldElection: Claim = {
   async script(sim, { found, sent }) {
     const app = await sim.client('app')
     await app.create('/leader-election')
+
     let leaders = 0
     for (const name of ['p1', 'p2', 'p3']) {
       void electAsTold(await sim.client(name, { timeout: 2000 }), name).then(() => leaders++)
       await sim.sleep(200)
     }
     found(leaders > 0, `${leaders} of 3 candidates find that they are the leader`)
+
     sim.process('p1').kill()
     await sim.sleep(3000)
     const woken = distinct(sent('notification').map(({ to }) => to)).length

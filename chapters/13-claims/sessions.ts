@@ -16,7 +16,8 @@ const sessionId: Claim = {
     const app = await sim.client('app', { servers: [await sim.leader()] })
     await app.create('/hold-7', { mode: 'EPHEMERAL' })
     await sim.serving()
-    const [session, servers] = [app.session(), sim.followers]
+    const session = app.session()
+    const servers = sim.followers
     const forged = { ...session, passwd: new Uint8Array(16) }
     const outcome = await outcomeOf(sim.client('forger', { servers, session: forged }))
     found(outcome === 'ok', `a client with the right id but the wrong password gets ${outcome}`)
@@ -36,17 +37,21 @@ const connectionLost: Claim = {
     'A client that is cut off cannot be told. It finds out when it reconnects, unless it has ' +
     'already given the session up by its own clock.',
   async script(sim, { found }) {
-    const [leader, app] = [await sim.leader(), await sim.client('app', { timeout: 4000 })]
+    const leader = await sim.leader()
+    const app = await sim.client('app', { timeout: 4000 })
     const hold = () => leader.dataOf('/hold-7')
     await app.create('/hold-7', { mode: 'EPHEMERAL' })
+
     sim.process('app').disconnect()
     await sim.until(() => app.state().session === 'SUSPENDED')
     await app.connected()
     found(hold() === null, `the app reconnects, and its ephemeral znode ${fateOf(hold())}`)
+
     const since = sim.now
     sim.process('app').partition()
     await sim.until(() => hold() === null)
-    const [lasted, believed] = [sim.now - since, app.state().session]
+    const lasted = sim.now - since
+    const believed = app.state().session
     found(lasted < 1000, `the session expires ${seconds(lasted)} later (the timeout is 4 s)`)
     found(believed === 'LOST', `at that moment, the app sees the session as ${believed}`)
   },

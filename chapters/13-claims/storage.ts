@@ -25,7 +25,8 @@ const logAndTransfer: Claim = {
     found(lost === 0, `${seen}, lose ${lost} confirmed sales`)
   },
   async script(sim, { found, sent }) {
-    const [old, away] = [await sim.leader(), sim.followers[0]!]
+    const old = await sim.leader()
+    const away = sim.followers[0]!
     const app = await sim.client('app', { servers: [old] })
     const bringBack = async (server: typeof old, how: string) => {
       server.start()
@@ -33,11 +34,13 @@ const logAndTransfer: Claim = {
       const seen = `${server} is ${how}, and gets ${sent('DIFF|TRUNC|SNAP').at(-1)?.name}`
       found(isEqual, `${seen}; then the trees are ${isEqual ? 'equal' : 'DIFFERENT'}`)
     }
+
     for (const missed of [3, 30]) {
       away.powerOff()
       for (let i = 0; i < missed; i++) await app.create(`/seat-${missed}-${i}`)
       await bringBack(away, `${missed} transactions behind`)
     }
+
     await app.create('/seat-1').then(() => sim.sleep(50))
     old.partition()
     void outcomeOf(app.create('/seat-2'))
@@ -92,7 +95,8 @@ const longPaths: Claim = {
       const outcome = await outcomeOf(create(size))
       found(outcome === 'ok', `a path of ${size} characters returns ${outcome}`)
     }
-    const [most, less] = [await longest(create), await longest((n) => create(n, 'd'.repeat(1000)))]
+    const most = await longest(create)
+    const less = await longest((n) => create(n, 'd'.repeat(1000)))
     found(most === less, `a path can have ${most} characters, or ${less} with 1000 bytes of data`)
   },
 }
@@ -115,7 +119,8 @@ const dataSize: Claim = {
       const outcome = await outcomeOf(create(size))
       found(outcome === 'ok', `writing ${size} bytes returns ${outcome}`)
     }
-    const [most, less] = [await longest(create), await longest((size) => create(size, 1010))]
+    const most = await longest(create)
+    const less = await longest((size) => create(size, 1010))
     found(most === less, `a znode holds ${most} bytes, or ${less} if its path is 1000 bytes longer`)
   },
 }
@@ -124,7 +129,8 @@ export const storage = [logAndTransfer, leaderSnapshots, longPaths, dataSize]
 
 /** The greatest size with which a call succeeds. */
 async function longest(call: (size: number) => Promise<unknown>): Promise<number> {
-  let [good, bad] = [1, MIB]
+  let good = 1
+  let bad = MIB
   while (bad - good > 1) {
     const middle = Math.floor((good + bad) / 2)
     if ((await outcomeOf(call(middle))) === 'ok') good = middle

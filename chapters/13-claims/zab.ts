@@ -20,6 +20,7 @@ const votes: Claim = {
     const leader = await sim.leader()
     const app = await quietly(() => sim.client('app', { servers: [leader] }))
     await quietly(() => app.create('/seat-1').then(() => sim.sleep(50)))
+
     const before = sent('.+').length
     const again = await outcomeOf(app.create('/seat-1'))
     await sim.sleep(50)
@@ -29,6 +30,7 @@ const votes: Claim = {
       .map(({ name }) => name)
     const refuses = answers.some((name) => name !== 'ACK')
     found(refuses, `a request ends with ${again}, and the followers say ${answers.join(', ')}`)
+
     for (const follower of sim.followers) sim.cut(follower, leader)
     const outcome = await quietly(() => outcomeOf(app.create('/seat-2')))
     found(outcome !== 'ok', `without acknowledgements from a quorum, a write ends with ${outcome}`)
@@ -91,7 +93,8 @@ const twoPhases: Claim = {
       if (createServer === hasty) sim.ensemble.allowDamage()
       return sim.play(showInheritedSale)
     }
-    const [wrong, right] = [await play(hasty), await play(createPeer)]
+    const wrong = await play(hasty)
+    const right = await play(createPeer)
     remark('A new leader shows a sale from its own log to its clients, and then loses power.')
     const seen = `if the leader did not wait for a quorum to have its log, the sale ${wrong}`
     found(wrong === right, `${seen}; if it did wait, the sale ${right}`)
@@ -111,16 +114,20 @@ export const zab = [votes, orderByCommit, phases, twoPhases, ...history]
 
 /** The leader restarts with a sale that no other log has, and dies as soon as it serves again. */
 async function showInheritedSale(sim: Simulator): Promise<string> {
-  const [leader, second, third] = [await sim.leader(), sim.followers[0]!, sim.followers[1]!]
+  const leader = await sim.leader()
+  const second = sim.followers[0]!
+  const third = sim.followers[1]!
   const app = await sim.client('app', { servers: [leader] })
   leader.partition()
   void outcomeOf(app.create('/seat-1'))
   await sim.until(() => leader.hasLogged('/seat-1'))
+
   for (const server of sim.servers) server.kill()
   sim.heal()
   second.slowDisk(20)
   for (const server of [leader, second]) server.start()
   await sim.until(() => leader.mode === 'leader' && leader.dataOf('/seat-1') !== null)
+
   for (const server of [leader, second]) server.powerOff()
   for (const server of [second, third]) server.start()
   return fateOf((await sim.serving()).dataOf('/seat-1'))

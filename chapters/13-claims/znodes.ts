@@ -39,7 +39,8 @@ const persistentGoes: Claim = {
   verdict: 'false',
   truth: 'When a session ends, only its ephemeral znodes are deleted.',
   async script(sim, { found }) {
-    const [leader, app] = [await sim.leader(), await sim.client('app', { timeout: 2000 })]
+    const leader = await sim.leader()
+    const app = await sim.client('app', { timeout: 2000 })
     await app.create('/seat-7', { mode: 'PERSISTENT' })
     await app.create('/hold-7', { mode: 'EPHEMERAL' })
     sim.process('app').pause()
@@ -83,7 +84,8 @@ const sequence: Claim = {
     // Changing the tree by hand also spoils its digest.
     sim.ensemble.allowDamage()
     sim.server(1).peer.database.tree.getNode('/q')!.cversion = 2 ** 31 - 1
-    const [last, beyond] = [await make(), await outcomeOf(make())]
+    const last = await make()
+    const beyond = await outcomeOf(make())
     found(beyond === 'ok', `the counter ends at ${last}, and the next request returns ${beyond}`)
     await app.delete(`/q/n-${last}`)
     const three = (await Promise.all([make(), make(), make()])).map(Number)
@@ -120,7 +122,8 @@ const ephemeralIsPersistent: Claim = {
   async script(sim, { found }) {
     const app = await sim.client('app')
     const { stat } = await app.create('/example', { mode: 'EPHEMERAL' })
-    const [owner, session] = [stat.ephemeralOwner, app.state().sessionId].map(formatId)
+    const owner = formatId(stat.ephemeralOwner)
+    const session = formatId(app.state().sessionId)
     found(owner !== session, `the znode's ephemeralOwner is ${owner}; the session is ${session}`)
     await app.close()
     const left = (await sim.serving()).dataOf('/example')

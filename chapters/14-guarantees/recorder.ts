@@ -10,12 +10,14 @@ export function recorder(sim: Simulation, { quietly, show, table }: Narration) {
     const zk = await sim.client(client, { servers: [server], timeout: 40_000 })
     if (server.dataOf('/seat-1') === null) await zk.create('/seat-1', { data: FREE })
     await sim.sleep(50)
+
     const record = async (kind: Call['kind'], reply: Promise<unknown>) => {
       const sent = sim.now
       const value = `${await reply}`
       calls.push({ client, kind, seat: 'seat-1', value, sent, replied: sim.now })
       return value
     }
+
     const get = async () => (await zk.getData('/seat-1')).data
     const set = (value: string) => zk.setData('/seat-1', value).then(() => value)
     const write = (value: string) => record('write', set(value))

@@ -35,6 +35,7 @@ export function raftStory(
           shown.set(server.name, JSON.stringify(state))
         }
       }
+
       showServers()
       sim.ensemble.world.onStep = showServers
       sim.onFault = (sentence) => {

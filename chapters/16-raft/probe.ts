@@ -32,6 +32,7 @@ export function playOn<T>(
     const delay = () => ELECTION_DELAYS[kit.id - 1]!
     return probe.attach(kit, protocol === 'Zab' ? startZab(kit) : startRaft(kit, delay))
   }
+
   const createServer: CreateServer = (settings) => {
     const program = { start, withSourceLines: (error: unknown) => error as Error }
     const machine = new KitMachine(settings, program, { stage: 7, serializer })
@@ -45,6 +46,7 @@ export function playOn<T>(
     }
     return server
   }
+
   const sim = new Simulator(runtime, { seed, createServer })
   // Zab's checkers need the zxids that were left out above. These scenes compare the disks instead.
   sim.ensemble.allowDamage()

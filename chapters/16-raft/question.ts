@@ -11,8 +11,10 @@ export function ask(seed: bigint): Question {
   const firstOwn = 3 + random.below(3)
   const terms = Array.from({ length: LENGTH }, (_, i) => (i + 1 < firstOwn ? 1 : term))
   const lengths = [LENGTH, ...[2, 3, 4, 5].map(() => 2 + random.below(LENGTH - 1))]
+
   const onMajority = lengths.toSorted((a, b) => b - a)[2]!
   const isOwn = onMajority >= firstOwn
+
   const rows = lengths.map((length, i) => [`s${i + 1}`, ...terms.slice(0, length).map(String)])
   return {
     situation: [

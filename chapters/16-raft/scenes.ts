@@ -8,7 +8,9 @@ export type Outcome = Awaited<ReturnType<ReturnType<typeof recorder>>>
 
 export const handover = (protocol: Protocol, seed: bigint) =>
   playOn(protocol, seed, async (sim, probe) => {
-    const [s1, s2, s3] = [sim.server(1), sim.server(2), sim.server(3)]
+    const s1 = sim.server(1)
+    const s2 = sim.server(2)
+    const s3 = sim.server(3)
     const ada = await customer(sim, 'Ada')
     const ben = await customer(sim, 'Ben')
     const cleo = await customer(sim, 'Cleo')

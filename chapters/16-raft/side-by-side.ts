@@ -5,7 +5,8 @@ import { figure8, handover, type Outcome, playVotes } from './scenes.ts'
 
 const crash = plainStory("ONE WRITE: s3 leads, and sells Ada's seat", async (narration) => {
   const { seed, show, heading, remark } = narration
-  const [zab, raft] = [await handover('Zab', seed), await handover('Raft', seed)]
+  const zab = await handover('Zab', seed)
+  const raft = await handover('Raft', seed)
   show(messages(zab.write, raft.write))
 
   heading('THE LEADER DIES with two open writes')
@@ -21,7 +22,8 @@ const crash = plainStory("ONE WRITE: s3 leads, and sells Ada's seat", async (nar
 const powerCut = (moment: 'before' | 'after') =>
   plainStory(`FIGURE 8: the power fails ${moment} s1 has the number 3`, async (narration) => {
     const { seed, show, heading, fault } = narration
-    const [zab, raft] = [await figure8('Zab', seed, moment), await figure8('Raft', seed, moment)]
+    const zab = await figure8('Zab', seed, moment)
+    const raft = await figure8('Raft', seed, moment)
     fault("s3 writes Dan's sale to its own disk, and loses power.")
     fault('s2 wins with the vote of s1, and loses power before s1 gets its log.')
     fault("s3 returns, wins, and copies Dan's sale to s1. Then both lose power.")

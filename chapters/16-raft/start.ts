@@ -10,7 +10,8 @@ const command = new Command('npx tsx chapters/16-raft/start.ts')
   .option('--fresh', 'forget the data of earlier runs, which is in data/raft', false)
   .parse()
 const { fresh } = command.opts<{ fresh: boolean }>()
-const [program, folder] = [join(import.meta.dirname, 'server'), join('data', 'raft')]
+const program = join(import.meta.dirname, 'server')
+const folder = join('data', 'raft')
 
 try {
   const cluster = await prepareCluster({ stage: 7, program, folder, port: 2181, fresh })

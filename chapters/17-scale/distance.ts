@@ -17,18 +17,22 @@ export const distances = plainStory(
     const single: unknown[][] = [['layout', 'client in', 'read', 'sync', 'write']]
     const many: unknown[][] = [['layout', 'one after another', 'all in flight']]
     const losses: unknown[][] = [['layout', ...REGIONS.map((region) => `without ${region}`)]]
+
     for (const [name, layout] of Object.entries(LAYOUTS)) {
       for (const region of REGIONS) {
         const { read, sync, write } = await latencies(layout, region, seed)
         single.push([name, region, read, sync, write])
       }
+
       const { inTurn, inFlight } = await manyWrites(layout, 'Asia', seed)
       many.push([name, `${inTurn} ms`, `${inFlight} ms`])
+
       const row = [name]
       for (const region of REGIONS)
         row.push((await survives(layout, region, seed)) ? 'serves' : 'STOPS')
       losses.push(row)
     }
+
     table(single)
     heading('THE LOSS OF A REGION')
     table(losses)

@@ -27,6 +27,7 @@ export function ask(seed: bigint): Question {
   const leader = voters.at(-1)!
   const toLeader = roundTrip(client, leader)
   const { size, farthest, wait } = nearestQuorum(leader, voters)
+
   const trip = (a: Region, b: Region) => `  ${a} and ${b}: ${roundTrip(a, b)} ms`
   const count = (region: Region) => voters.filter((one) => one === region).length
   return {

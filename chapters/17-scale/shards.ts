@@ -27,7 +27,8 @@ async function readPrice(flags: ZooKeeper, prices: ZooKeeper, syncs: boolean) {
 function readyFlag(title: string, board: { sessions: 1 | 2; syncs: boolean }): Story {
   return story(title, view, async (sim, { say, quietly }) => {
     const leader = await sim.leader()
-    const [far, near] = [sim.followers[0]!, sim.followers[1]!]
+    const far = sim.followers[0]!
+    const near = sim.followers[1]!
     const { app, flags, prices } = await quietly(async () => {
       const app = await sim.client('app', { servers: [leader] })
       await app.create('/price', { data: '20' })

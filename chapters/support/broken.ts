@@ -88,10 +88,8 @@ function swapOf({ source, edits }: Broken, scratch: Scratch, number: number): Sw
 function changesOf({ source, edits }: Broken): string[] {
   const lines = edits.flatMap(([from, to]) => {
     const [before, after] = wholeLines(textOf(source), from, to)
-    const [gone, come] = [
-      before.filter((line) => !after.includes(line)),
-      after.filter((line) => !before.includes(line)),
-    ]
+    const gone = before.filter((line) => !after.includes(line))
+    const come = after.filter((line) => !before.includes(line))
     return [...gone.map((line) => `- ${line}`), ...come.map((line) => `+ ${line}`)]
   })
   const margin = Math.min(...lines.map((line) => line.slice(2).search(/\S/)))
@@ -138,6 +136,7 @@ async function failures(test: string, env: Record<string, string>): Promise<stri
     test,
   ]
   const { stdout } = await run(vitest, env)
+
   const { testResults } = JSON.parse(stdout) as {
     testResults: { assertionResults: { fullName: string; status: string }[] }[]
   }
@@ -166,12 +165,14 @@ async function run(args: readonly string[], env: Record<string, string>): Promis
     env: { ...own, ...env },
     timeout: DEMO_TIMEOUT,
   })
+
   const printed = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) {
     child[name].setEncoding('utf8').on('data', (text: string) => {
       printed[name] += text
     })
   }
+
   const [status] = (await once(child, 'close')) as [number | null]
   const [, error] = /^\w*Error: (.*)$/m.exec(printed.stderr) ?? []
   return { stdout: printed.stdout, error: status === 0 ? null : (error ?? 'it waits for ever') }

@@ -200,6 +200,7 @@ export class ElectionWorld {
       event,
       effects: effects.filter(({ kind }) => kind !== 'sendNotification'),
     })
+
     for (const effect of effects) {
       switch (effect.kind) {
         case 'sendNotification':
@@ -320,8 +321,10 @@ export class ElectionWorld {
   private glance(server: ElectingServer, life: ConnectionsState): void {
     if (!server.alive || server.connections !== life) return
     this.at(this.now + (this.options.glance ?? 50), () => this.glance(server, life))
+
     const { role, currentVote } = server.election
     if (role === 'LOOKING' || currentVote === null) return
+
     const leader = role === 'LEADING' ? server : this.server(currentVote.leader)
     const attached = this.attached(leader)
     const quorum = leader.election.configuration.verifier.containsQuorum(
@@ -363,6 +366,7 @@ export class ElectionWorld {
       this.elect(leader, { kind: 'established', epoch: leader.currentEpoch })
     }
     if (server === leader) return
+
     server.established = true
     server.zxid = leader.zxid
     server.currentEpoch = leader.currentEpoch

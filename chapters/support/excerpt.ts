@@ -16,13 +16,16 @@ export function excerpt(path: string, text: string, name: string | undefined): s
       throw new Error(`${path} has ${lines.length} lines: name the piece to quote`)
     return lines.join('\n')
   }
+
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true)
   const [outer = '', inner] = name.split('.')
   const found = declarations(file.statements, outer).flatMap((node) =>
     inner === undefined ? [node] : members(node, inner),
   )
-  const [first, last] = [found[0], found.at(-1)]
+  const first = found[0]
+  const last = found.at(-1)
   if (!first || !last) throw new Error(`${path} has no ${name}`)
+
   const lineAt = (position: number) => file.getLineAndCharacterOfPosition(position).line
   return outdented(lines.slice(lineAt(first.getStart(file)), lineAt(last.end) + 1)).join('\n')
 }

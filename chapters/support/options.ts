@@ -1,5 +1,6 @@
 /** The options that every chapter's demo understands. */
 import { Command, InvalidArgumentError, Option } from 'commander'
+import { listOf } from '../../src/kernel/index.ts'
 import type { Broken, BrokenRules } from './broken.ts'
 
 export interface ChapterOptions {
@@ -75,20 +76,25 @@ export function chapterOptions(
   if (argument !== null)
     command.argument(`[${argument.name}]`, argument.meaning, (text) => checked(argument, text))
   command.parse()
+
   const given = command.opts<Given>()
   const seed = seedOf(given.seed)
   if (seed === null) return command.error('--seed: a whole number is needed, such as 7')
+
   const views = [...VIEWS, 'broken' as const].filter(
     (view) => given[view] || (view === 'ask' && given.answer !== undefined),
   )
-  if (views.length > 1)
+  if (views.length > 1) {
     return command.error(
       `${views.map((view) => `--${view}`).join(' and ')} do not go together: choose one of them`,
     )
+  }
   const [view = 'story'] = views
+
   const count = Number(given.servers ?? 0)
   if (servers.length > 0 && !servers.includes(count))
-    return command.error(`--servers: choose ${listed(servers)}`)
+    return command.error(`--servers: choose ${listOf(servers, 'or')}`)
+
   return {
     chapter,
     seed,
@@ -142,8 +148,13 @@ function commandOf(
     .description(description)
     .option('--seed <n>', 'play the story with other delays', '1')
   if (servers.length > 0)
-    command.option('--servers <n>', `how many servers: ${listed(servers)}`, String(servers[0]))
+    command.option(
+      '--servers <n>',
+      `how many servers: ${listOf(servers, 'or')}`,
+      String(servers[0]),
+    )
   for (const [name, meaning] of Object.entries(variants)) command.option(`--${name}`, meaning)
+
   const others = ['ask', 'answer', 'live']
   return command
     .addOption(
@@ -163,10 +174,6 @@ function commandOf(
       'check this answer to the question, and say why it is right or wrong',
     )
     .option('--color', 'use colours even if the output is not a terminal')
-}
-
-function listed(counts: readonly number[]): string {
-  return counts.join(', ').replace(/, (?=[^,]*$)/, ' or ')
 }
 
 /** The parser's name for an option with a dash in it. */

@@ -2,6 +2,7 @@
  * An exhaustive search of small Paxos runs. It finds the shortest run that chooses two values, or
  * shows that none exists.
  */
+import { ascending } from '../../src/kernel/index.ts'
 import {
   formatBallot,
   type PaxosMessage,
@@ -81,7 +82,7 @@ function wayTo(node: Node): Event[] {
 
 /** Nodes with equal keys have the same future. The key ignores the order of the acceptors. */
 function keyOf({ world }: Node): string {
-  const acceptors = world.servers.map((server) => acceptorKey(server, world)).sort(byText)
+  const acceptors = world.servers.map((server) => acceptorKey(server, world)).sort(ascending)
   return [...acceptors, ...world.servers.map(({ proposer }) => proposer.stage)].join('|')
 }
 
@@ -101,8 +102,8 @@ function acceptorKey(
     acceptor.promised && formatBallot(acceptor.promised),
     accepted,
     reported,
-    waiting.sort(byText),
-    hostLines.sort(byText),
+    waiting.sort(ascending),
+    hostLines.sort(ascending),
   ])
 }
 
@@ -117,8 +118,4 @@ function wordsOf(message: PaxosMessage): string {
 
 function proposalOf({ ballot, value }: Proposal): string {
   return `${formatBallot(ballot)} ${value}`
-}
-
-function byText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }

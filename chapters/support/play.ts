@@ -1,5 +1,5 @@
 /** Plays stories, and records their traces. */
-import type { Millis, TraceRecord } from '../../src/kernel/index.ts'
+import { ascending, type Millis, type TraceRecord } from '../../src/kernel/index.ts'
 import type { Verdict } from '../../src/simulator/index.ts'
 // Not from the simulator's index: a demo spends most of its time loading files.
 import { Simulator } from '../../src/simulator/script/simulator.ts'
@@ -50,7 +50,8 @@ export async function playStory(
 ): Promise<PlayedStory> {
   const trace = new Demo(choices.seed, { story: story.title })
   const hosts = new Set<string>()
-  let [lastSaid, shown] = [0, 0]
+  let lastSaid = 0
+  let shown = 0
   trace.onRecord = (step, line) => {
     if (step.host === SCRIPT_HOST) lastSaid = step.at
     else hosts.add(step.host)
@@ -82,7 +83,7 @@ export async function playStory(
   const verdict = violations[0] ? verdictOf(violations[0]) : null
   if (verdict !== null) trace.direct({ kind: 'verdict' }, verdict)
 
-  const servers = [...hosts].filter((host) => /^s\d$/.test(host)).sort((a, b) => (a < b ? -1 : 1))
+  const servers = [...hosts].filter((host) => /^s\d$/.test(host)).sort(ascending)
   const clients = [...hosts].filter((host) => !servers.includes(host))
   return { story, lines: trace.lines, hosts: [...clients, ...servers], failure, verdict }
 }

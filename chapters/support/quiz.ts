@@ -14,11 +14,13 @@ export async function askQuestion(
 ): Promise<void> {
   if (!ask) return fail(`${chapter} has no questions`)
   if (answer === null && process.stdin.isTTY && process.stdout.isTTY) return quiz(ask, seed)
+
   const question = ask(seed)
   if (answer === null) {
     console.log(`Question ${seed}\n\n${asked(question)}\n`)
     return console.log(`Your answer: npx tsx ${chapter} --ask --seed ${seed} --answer …`)
   }
+
   const verdict = judged(question, answer)
   if (verdict === null) return fail(`--answer: ${unclear(question, answer)}`)
   console.log(verdict.text)

@@ -121,14 +121,17 @@ function parsed(match: readonly (string | undefined)[]): Quotation {
   const [source = '', ...parts] = (match[2] ?? match[6] ?? '').split('; ')
   const part = (pattern: RegExp) =>
     parts.map((text) => pattern.exec(text)).find((found) => found !== null)
+
   const unknown = parts.find(
     (text) =>
       !/^((scenes|of) \d+(-\d+)?|lines \/.+\/ - \/.+\/|(line|table) \/.+\/|exit \d+)$/.test(text),
   )
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new Error(
       `${kind}: ${source}: "${unknown}" is neither "scenes 1-2", "lines /a/ - /b/" nor "exit 1"`,
     )
+  }
+
   const scenes = part(/^scenes (\d+)(?:-(\d+))?$/)
   const of = part(/^of (\d+)(?:-(\d+))?$/)
   const ranges = parts.flatMap((text): Range[] => {
@@ -139,6 +142,7 @@ function parsed(match: readonly (string | undefined)[]): Quotation {
       ? []
       : [[new RegExp(first), last === undefined ? null : new RegExp(last)]]
   })
+
   return {
     kind,
     source,
@@ -172,12 +176,14 @@ function quotedOutput(
 ): string {
   const output = outputOf(source, exit).trimEnd()
   const lines = ranges[0] ?? null
-  if (picked !== null)
+  if (picked !== null) {
     return pick(
       someScenes(output, picked.of, source, false).split('\n'),
       picked.ranges,
       source,
     ).join('\n')
+  }
+
   if (scenes === null && lines === null) return `$ ${source}\n${output}`
   const before = scenes === null ? `$ ${source}` : someScenes(output, scenes, source)
   if (lines === null) return before
@@ -205,7 +211,8 @@ function someScenes(
  */
 function pick(lines: readonly string[], ranges: readonly Range[], source: string): string[] {
   const picked: string[] = []
-  let [end, named] = [0, false]
+  let end = 0
+  let named = false
   for (const range of ranges) {
     const { lines: found, first } = slice(lines.slice(end), range, source)
     const start = end + first
@@ -228,10 +235,12 @@ function withoutIdleColumns(text: string): string {
   const titles = lines.find((line, i) => isNames(line, lines[i + 1])) ?? ''
   const starts = [...titles.matchAll(/\S+/g)].map(({ index }) => index)
   const [first = 0, second = 0] = starts
+
   const isInColumns = (line: string) => line === titles || isDrawn(line)
   const isBusy = (at: number) =>
     lines.some((line) => /^(?:[▶✗]│.|.●|.│[◀✗])/.test(line.slice(at - 1)))
   const idle = starts.filter((at) => !isBusy(at))
+
   const narrowed = (line: string) =>
     idle.reduceRight(
       (rest, at) => rest.slice(0, at - 1) + rest.slice(at - 1 + second - first),
@@ -264,6 +273,7 @@ function slice(lines: readonly string[], [from, to]: Range, source: string) {
       ? lines.findIndex((line, i) => i >= first && to.test(line))
       : endOfRun(to === 'table' ? (line) => line.trim() !== '' : isContinuation)
   if (first < 0 || last < 0) throw new Error(`${source} has no lines ${from} - ${to}`)
+
   return {
     lines: lines.slice(first, last + 1),
     first,

@@ -52,6 +52,7 @@ export function renderTrace(
     colours,
     timed,
   })
+
   const titles = narrator.head().trimEnd()
   const page = new Page(titles)
   const ends: number[] = []
@@ -60,6 +61,7 @@ export function renderTrace(
     if (record.host === SCRIPT_HOST)
       page.paragraph(direction(record, colours, width), (record.event as ScriptEvent).kind)
     else page.columns(narrator.format(record))
+
     if (page.lines.length === (ends.at(-1) ?? 0)) continue
     ends.push(page.lines.length)
     steps.push(record.seq)
@@ -236,7 +238,8 @@ class Page {
 
   paragraph(lines: readonly string[], kind: ScriptEvent['kind']): void {
     // A fault stands among the messages, without blank lines.
-    const [isHeading, isFault] = [kind === 'heading', kind === 'fault']
+    const isHeading = kind === 'heading'
+    const isFault = kind === 'fault'
     if (this.lines.length > 0 && !(isFault && this.inColumns)) this.lines.push('')
     this.lines.push(...lines)
     this.inColumns = isFault

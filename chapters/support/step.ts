@@ -151,17 +151,20 @@ function onScreen(steps: Steps): Promise<void> {
     const columns = stdout.columns || WIDTH
     const rows = stdout.rows || 24
     steps.layOut(Math.min(columns, WIDTH))
+
     const { titles, disks } = steps.frame
     const below = disks.length === 0 ? [] : [DISKS.padEnd(WIDTH, '─'), ...disks]
     const room = Math.max(1, rows - 2 - (rows > 2 * below.length + 2 ? below.length : 0))
     const story = key === 'help' ? HELP_SCREEN : steps.untilNow().slice(-room)
     const blank = Array.from({ length: room - Math.min(room, story.length) }, () => '')
     const page = [`\u001b[4m${titles}\u001b[0m`, ...story, ...blank, ...below].slice(0, rows - 1)
+
     const status = ` ${steps.place} `
     const keys =
       key === null || key === 'help'
         ? keysIn(columns - status.length)
         : `"${key}" does nothing here · h help`
+
     const lines = page.map((line) => clipped(line, columns))
     const statusLine = clipped(`\u001b[7m${status}\u001b[0m ${keys}`, columns)
     stdout.write(`\u001b[H\u001b[2J${lines.join('\r\n')}\u001b[${rows};1H${statusLine}`)
@@ -171,17 +174,23 @@ function onScreen(steps: Steps): Promise<void> {
       for (const pressed of keysOf(typed)) {
         const move = moveOf(pressed)
         if (move === 'quit') return end()
-        key = move === undefined ? nameOf(pressed) : move === 'help' ? 'help' : null
-        if (move !== undefined) steps.go(move)
+        if (move === undefined) {
+          key = nameOf(pressed)
+        } else {
+          key = move === 'help' ? 'help' : null
+          steps.go(move)
+        }
       }
       draw()
     }
+
     const end = () => {
       stdin.off('data', onKeys).setRawMode(false).pause()
       stdout.off('resize', draw)
       stdout.write('\u001b[?25h\u001b[?1049l')
       resolve()
     }
+
     stdout.write('\u001b[?1049h\u001b[?25l')
     stdin.setRawMode(true).setEncoding('utf8').on('data', onKeys).resume()
     stdout.on('resize', draw)

@@ -77,6 +77,7 @@ function rendered(
   const { view, seed, servers, variants } = options
   if (view === 'diagram') return diagramOf(chapter, played)
   if (view !== 'json') return textOf(chapter, played, options.colours)
+
   const flags = Object.keys(chapter.flags ?? {}).map((flag) => [flag, variants.has(flag)])
   return jsonOf(played, seed, {
     chapter: basename(options.chapter, '.ts'),
@@ -91,7 +92,8 @@ async function walk(chapter: Chapter, options: ChapterOptions): Promise<void> {
   const disks: (readonly string[])[][] = []
   for (const story of chapter.stories(options)) {
     const bySeq: (readonly string[])[] = []
-    let [sim, latest]: [Simulator | null, string[] | null] = [null, null]
+    let sim: Simulator | null = null
+    let latest: string[] | null = null
     const opened = (own: Simulator) => {
       sim = own
       own.ensemble.listeners.push(() => {

@@ -35,7 +35,8 @@ export class Election {
   /** Stands for election in the term that this server has just begun. */
   campaign(): void {
     const { kit } = this
-    const [term, last] = [currentTerm.get(kit.disk), kit.disk.lastZxid]
+    const term = currentTerm.get(kit.disk)
+    const last = kit.disk.lastZxid
     this.votes = new Set()
     this.vote(() => {
       for (const to of kit.servers) {

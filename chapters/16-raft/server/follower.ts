@@ -40,6 +40,7 @@ export class Follower {
       const index = Math.min(disk.log.length, indexOf(prev) - 1)
       return this.link.send({ kind: 'Rejected', term, index })
     }
+
     const index = indexOf(entry?.zxid ?? prev)
     if (entry !== null) {
       // Only a conflict truncates. The entries behind an equal one may be committed.
@@ -49,6 +50,7 @@ export class Follower {
       }
       disk.sync(() => this.link.send({ kind: 'Appended', term, index }))
     }
+
     // Behind `index`, this log may still differ from the leader's.
     this.onCommit(Math.min(commit, index))
   }

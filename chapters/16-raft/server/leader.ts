@@ -32,6 +32,7 @@ export class Leader {
     this.kit = kit
     this.onCommit = onCommit
     this.term = currentTerm.get(kit.disk)
+
     const future = new Tree(kit.disk.log)
     future.zxid = makeZxid(this.term, kit.disk.log.length)
     this.preparer = new Preparer(kit, future, (txn) => this.append(txn))
@@ -39,6 +40,7 @@ export class Leader {
       submit: (session, request) => this.preparer.submit(kit.id, session, request),
       touch: (session) => this.preparer.touch(session),
     }
+
     // Only an entry of this term can commit the inherited ones, so the leader makes one (6.4).
     this.preparer.order(0n, 0, { kind: 'noop' })
     for (const id of kit.servers) if (id !== kit.id) this.lastHeard.set(id, kit.now)
