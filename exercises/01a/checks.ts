@@ -1,5 +1,5 @@
 import { majority } from '../../src/quorum/majority.ts'
-import { same, subsets } from '../support/check.ts'
+import { same, showBoolean, subsets } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
 type Sids = readonly bigint[]
@@ -87,7 +87,7 @@ function decides(members: Sids, agreed: Sids, expected: boolean, because: string
       given: `servers with a vote: ${listed(members)}; servers that agree: ${listed(agreed)}`,
       because,
     },
-    (answer) => (answer === true ? 'a quorum' : answer === false ? 'no quorum' : String(answer)),
+    showBoolean('a quorum', 'no quorum'),
   )
 }
 

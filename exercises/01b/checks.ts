@@ -1,6 +1,6 @@
 import { hierarchical } from '../../src/quorum/hierarchical.ts'
 import type { QuorumVerifier } from '../../src/quorum/verifier.ts'
-import { same, subsets, WrongAnswer } from '../support/check.ts'
+import { same, showBoolean, subsets, WrongAnswer } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
 type Groups = ReadonlyMap<bigint, readonly bigint[]>
@@ -239,9 +239,7 @@ function decides(
   )
 }
 
-function formatAnswer(answer: boolean): string {
-  return answer === true ? 'a quorum' : answer === false ? 'no quorum' : String(answer)
-}
+const formatAnswer = showBoolean('a quorum', 'no quorum')
 
 function groups(...members: readonly (readonly number[])[]): Groups {
   return new Map(members.map((sids, i) => [BigInt(i + 1), sids.map(BigInt)]))

@@ -1,6 +1,6 @@
 import { majority } from '../../src/quorum/majority.ts'
 import { SyncedLearnerTracker } from '../../src/quorum/tracker.ts'
-import { same, subsets } from '../support/check.ts'
+import { same, showBoolean, subsets } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
 const OLD = majority([1n, 2n, 3n])
@@ -29,7 +29,8 @@ export const checks: Checks = {
       for (const sid of agreed) tracker.ack(sid)
       const count = (voters: readonly bigint[]) =>
         voters.filter((sid) => agreed.includes(sid)).length
-      const [old, next] = [count([1n, 2n, 3n]), count([3n, 4n, 5n])]
+      const old = count([1n, 2n, 3n])
+      const next = count([3n, 4n, 5n])
       const because =
         `each configuration needs 2 of its 3 votes; the old configuration has ${old}, ` +
         `and the new one has ${next}`
@@ -94,14 +95,5 @@ function listed(agreed: readonly bigint[]): string {
     : `servers that have agreed: ${agreed.join(', ')}`
 }
 
-function formatAnswer(answer: boolean): string {
-  return answer === true ? 'decided' : answer === false ? 'not decided' : String(answer)
-}
-
-function explainAnswer(answer: boolean): string {
-  return answer === true
-    ? 'counted (true)'
-    : answer === false
-      ? 'not counted (false)'
-      : String(answer)
-}
+const formatAnswer = showBoolean('decided', 'not decided')
+const explainAnswer = showBoolean('counted (true)', 'not counted (false)')

@@ -101,6 +101,7 @@ export const checks: Checks = {
     const ben: Received = ['accept', ballot(2, 1n), 1, 'Ben']
     const cleo: Received = ['accept', ballot(1, 2n), 2, 'Cleo']
     const next: Received = ['prepare', ballot(3, 1n)]
+
     answers(
       [ada],
       next,
@@ -136,6 +137,7 @@ export const checks: Checks = {
       ...deliver(state, ['prepare', ballot(1, 1n)]),
       ...deliver(state, ['accept', ballot(1, 1n), 1, 'Ada']),
     ]
+
     same(sends(sent), [], {
       given: `${given}; nothing is on the disk yet`,
       because: 'if the power failed now, the acceptor would forget what it had promised',
@@ -143,6 +145,7 @@ export const checks: Checks = {
     same(flushed(state, 0), [], {
       given: `${given}; the disk reports that no record has been written yet`,
     })
+
     same(flushed(state, 1), ['to server 7: has promised 1.1; has accepted nothing'], {
       given: `${given}; the disk reports that the first record has been written`,
     })
@@ -161,6 +164,7 @@ export const checks: Checks = {
       given: `${given}; the disk reports again that both records have been written`,
       because: 'these answers have already been sent',
     })
+
     const other = acceptor()
     for (const received of [
       ['prepare', ballot(1, 1n)],
@@ -260,11 +264,12 @@ function records(effects: readonly PaxosEffect[]): PaxosRecord[] {
 function describe(message: PaxosMessage): string {
   if (message.kind === 'reject')
     return `refuses, because it has promised ${formatBallot(message.promised)}`
-  if (message.kind === 'accepted')
+  if (message.kind === 'accepted') {
     return (
       `accepts ${message.value} as decree ${message.slot} ` +
       `under ${formatBallot(message.ballot)}`
     )
+  }
   if (message.kind !== 'promise') return message.kind
   const accepted = [...message.accepted].map(
     ([slot, proposal]) =>

@@ -1,7 +1,7 @@
 import { type Proposal, supersedes } from '../../src/election/supersedes.ts'
 import { epochOf, formatId, makeZxid } from '../../src/kernel/index.ts'
 import { hierarchical, majority } from '../../src/quorum/index.ts'
-import { combinations, permutations, same } from '../support/check.ts'
+import { combinations, permutations, same, showBoolean } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
 const everybody = majority([1n, 2n, 3n])
@@ -34,42 +34,46 @@ const pairs: readonly (readonly [Proposal, Proposal])[] = [
 
 export const checks: Checks = {
   'a vote with a later epoch wins, even against a vote with a longer log'() {
-    for (const [a, b] of pairs)
-      if (a.peerEpoch !== b.peerEpoch)
+    for (const [a, b] of pairs) {
+      if (a.peerEpoch !== b.peerEpoch) {
         wins(
           a,
           b,
           a.peerEpoch > b.peerEpoch,
           'a log from an older epoch may end with transactions that a newer leader has discarded',
         )
+      }
+    }
   },
 
   'in the same epoch, the vote with the longer log wins'() {
     for (const [a, b] of pairs) {
-      if (a.peerEpoch === b.peerEpoch && a.zxid !== b.zxid)
+      if (a.peerEpoch === b.peerEpoch && a.zxid !== b.zxid) {
         wins(
           a,
           b,
           a.zxid > b.zxid,
           'the longer log may contain a committed transaction that the other log does not have',
         )
+      }
     }
   },
 
   'if two votes have the same epoch and zxid, the higher server number wins'() {
     for (const [a, b] of pairs) {
-      if (a.peerEpoch === b.peerEpoch && a.zxid === b.zxid && a.leader !== b.leader)
+      if (a.peerEpoch === b.peerEpoch && a.zxid === b.zxid && a.leader !== b.leader) {
         wins(
           a,
           b,
           a.leader > b.leader,
           'one of the two servers must win, and all servers must agree on the winner',
         )
+      }
     }
   },
 
   'if two votes are equal, neither is better'() {
-    for (const one of proposals)
+    for (const one of proposals) {
       wins(
         one,
         { ...one },
@@ -77,13 +81,14 @@ export const checks: Checks = {
         'if an equal vote counted as better, ' +
           'the servers would keep sending each other votes for ever',
       )
+    }
   },
 
   'a server with weight 0 never wins'() {
     for (const [a, b] of pairs)
       wins({ ...a, leader: 4n }, b, false, 'server 4 has weight 0, so it must not lead', weighted)
-    for (const [a, b] of pairs)
-      if (a.peerEpoch > b.peerEpoch)
+    for (const [a, b] of pairs) {
+      if (a.peerEpoch > b.peerEpoch) {
         wins(
           a,
           { ...b, leader: 4n },
@@ -92,6 +97,8 @@ export const checks: Checks = {
             'which must not lead',
           weighted,
         )
+      }
+    }
   },
 
   'all servers end up with the same vote, even if the votes arrive in different orders'() {
@@ -132,13 +139,8 @@ function wins(
   verifier = everybody,
 ): void {
   const given = [`candidate  ${formatVote(candidate)}`, `current    ${formatVote(current)}`]
-  same(supersedes(candidate, current, verifier), expected, { given, because }, (answer) =>
-    answer === true
-      ? 'the candidate wins'
-      : answer === false
-        ? 'the server keeps its current vote'
-        : String(answer),
-  )
+  const format = showBoolean('the candidate wins', 'the server keeps its current vote')
+  same(supersedes(candidate, current, verifier), expected, { given, because }, format)
 }
 
 function formatVote({ leader, peerEpoch, zxid }: Proposal): string {

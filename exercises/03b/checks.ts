@@ -2,7 +2,7 @@ import type { Vote } from '../../src/election/events.ts'
 import { countVotes, sameVote } from '../../src/election/vote.ts'
 import { formatId, makeZxid } from '../../src/kernel/index.ts'
 import { majority } from '../../src/quorum/index.ts'
-import { combinations, same } from '../support/check.ts'
+import { combinations, same, showBoolean } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
 const BASE: Vote = {
@@ -167,9 +167,8 @@ export const checks: Checks = {
 }
 
 function compares(a: Vote, b: Vote, expected: boolean, because: string): void {
-  same(sameVote(a, b), expected, { given: [formatVote(a), formatVote(b)], because }, (answer) =>
-    answer === true ? 'the same vote' : answer === false ? 'different votes' : String(answer),
-  )
+  const format = showBoolean('the same vote', 'different votes')
+  same(sameVote(a, b), expected, { given: [formatVote(a), formatVote(b)], because }, format)
 }
 
 function counts(votes: readonly (readonly [bigint, Vote])[], expected: readonly bigint[]): void {

@@ -1,6 +1,6 @@
 import type { Vote } from '../../src/election/events.ts'
 import { type Checker, leaderCheck } from '../../src/election/leader-check.ts'
-import { combinations, same } from '../support/check.ts'
+import { combinations, same, showBoolean } from '../support/check.ts'
 import type { Checks } from '../support/exercise.ts'
 
 type State = Vote['state']
@@ -22,7 +22,7 @@ export const checks: Checks = {
   },
 
   'reports from followers are not enough to prove that another server is the leader'() {
-    for (const round of [4n, 5n, 6n])
+    for (const round of [4n, 5n, 6n]) {
       believes(
         { 2: 'FOLLOWING', 4: 'FOLLOWING', 5: 'FOLLOWING' },
         3n,
@@ -31,6 +31,7 @@ export const checks: Checks = {
         false,
         'server 3 itself has said nothing; it may be dead, and the others may not have noticed yet',
       )
+    }
   },
 
   'a server is not accepted as the leader if it reports a role other than LEADING'() {
@@ -107,7 +108,7 @@ export const checks: Checks = {
   },
 
   'if a server is not allowed to lead, it never accepts itself as the leader'() {
-    for (const round of [4n, 5n])
+    for (const round of [4n, 5n]) {
       believes(
         { 1: 'LEADING', 2: 'FOLLOWING', 3: 'FOLLOWING' },
         1n,
@@ -116,6 +117,7 @@ export const checks: Checks = {
         false,
         'this server must not lead, for example because it has lost its data',
       )
+    }
     believes(
       { 2: 'FOLLOWING', 3: 'LEADING' },
       3n,
@@ -152,11 +154,9 @@ function believes(
         `  server ${sid} is ${state}, and names server ${leader} as the leader in round ${round}`,
     ),
   ]
-  same(leaderCheck(votes, leader, round, checker), expected, { given, because }, (answer) =>
-    answer === true
-      ? `server ${leader} is accepted as the leader`
-      : answer === false
-        ? `server ${leader} is not accepted as the leader`
-        : String(answer),
+  const format = showBoolean(
+    `server ${leader} is accepted as the leader`,
+    `server ${leader} is not accepted as the leader`,
   )
+  same(leaderCheck(votes, leader, round, checker), expected, { given, because }, format)
 }

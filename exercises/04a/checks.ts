@@ -70,12 +70,13 @@ export const checks: Checks = {
     for (const order of permutations<Report>([
       [LEADER, 2n],
       [1n, 7n],
-    ]))
+    ])) {
       decides(
         order,
         8n,
         'the order of the reports does not matter: the highest reported epoch is always 7',
       )
+    }
   },
 
   'the epoch is not decided without a quorum'() {
@@ -195,10 +196,13 @@ function decides(
         `follow epoch ${promised}`,
     ),
   ]
-  if (!whichever)
+
+  if (!whichever) {
     return same(decided ? epoch : null, expected, { given, because }, (answer) =>
       answer === null ? 'no epoch has been decided' : `epoch ${answer} has been decided`,
     )
+  }
+
   const promised = reports
     .slice(0, reports.findLastIndex(([sid]) => sid !== null) + 1)
     .map(([, one]) => one)

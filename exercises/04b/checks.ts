@@ -1,4 +1,4 @@
-import { formatId, makeZxid, utf8, type Zxid } from '../../src/kernel/index.ts'
+import { ascending, formatId, makeZxid, utf8, type Zxid } from '../../src/kernel/index.ts'
 import { CommittedLog } from '../../src/zab/committed-log.ts'
 import { decideSync, type HistoryAtHand, type SyncDecision } from '../../src/zab/sync-decision.ts'
 import { same, WrongAnswer } from '../support/check.ts'
@@ -155,13 +155,14 @@ export const checks: Checks = {
   'the decision is also correct in a new epoch that has no transactions yet'() {
     const situation = { committed: COMMITTED.slice(0, 3), leaderEpoch: 2n }
     const position = z(2, 0)
-    for (const kept of [1, 3])
+    for (const kept of [1, 3]) {
       decides(
         { ...situation, kept, learner: COMMITTED.slice(0, 3) },
         'DIFF',
         { first: null, after: z(1, 3) },
         position,
       )
+    }
     decides(
       { ...situation, kept: 3, learner: COMMITTED.slice(0, 2) },
       'DIFF',
@@ -187,6 +188,7 @@ export const checks: Checks = {
       }
     }
     readsLog({ kept: 0, learner: COMMITTED.slice(0, 2), logFrom: 0n }, z(2, 3))
+
     decides({ kept: 6, learner: COMMITTED.slice(0, 4), logFrom: 0n }, 'DIFF', {
       first: z(2, 2),
       after: z(2, 3),
@@ -195,6 +197,7 @@ export const checks: Checks = {
       first: null,
       after: z(2, 3),
     })
+
     const begun = {
       committed: COMMITTED.slice(0, 3),
       leaderEpoch: 2n,
@@ -261,6 +264,7 @@ function decides(
     ...given,
   }
   const decision = decide(situation, processed)
+
   const { size } = logOf(situation)
   const index =
     first === null
@@ -272,6 +276,7 @@ function decides(
     from: index,
     continueAfter: after,
   }
+
   same<SyncDecision>(decision, expected, { given: draw(situation), because: WHY[kind] }, (answer) =>
     formatDecision(answer, situation),
   )
@@ -330,16 +335,15 @@ function historyAfter(situation: Situation, decision: SyncDecision): string[] {
     const next = { ...situation, learner: read, position: decision.upTo, logFrom: null }
     return historyAfter(next, decide(next))
   }
+
   const { kind, zxid, from, continueAfter } = decision
   const log = logOf(situation)
-  const start =
-    kind === 'SNAP'
-      ? committed.filter((one) => one <= zxid)
-      : kind === 'TRUNC'
-        ? learner.filter((one) => one <= zxid)
-        : [...learner]
+  let start = learner
+  if (kind === 'SNAP') start = committed.filter((one) => one <= zxid)
+  if (kind === 'TRUNC') start = learner.filter((one) => one <= zxid)
   const sent = Array.from({ length: Math.max(log.size - from, 0) }, (_, i) => log.at(from + i).zxid)
   const end = [...start, ...sent]
+
   const position = end.at(-1) ?? 0n
   const isStart = (one: Zxid) => one % 0x100000000n === 0n
   if (position !== continueAfter && !isStart(continueAfter)) {
@@ -352,60 +356,62 @@ function historyAfter(situation: Situation, decision: SyncDecision): string[] {
   return shorten(end)
 }
 
-/**
- * Every prefix of a history as the leader's, with every prefix as the learner's. Some learners also
- * have uncommitted transactions.
- */
+type Leader = Pick<Situation, 'committed' | 'kept' | 'outstanding' | 'leaderEpoch'>
+type Learner = Omit<Situation, keyof Leader>
+
 function* worlds(): IterableIterator<Situation> {
+  for (const leader of leaders()) {
+    for (const learner of learnersOf(leader)) yield { ...leader, ...learner }
+  }
+}
+
+/** A leader for every prefix of the history, in the epoch of its last commit or in a later one. */
+function* leaders(): IterableIterator<Leader> {
   for (let length = 1; length <= COMMITTED.length; length++) {
     const committed = COMMITTED.slice(0, length)
     const last = committed.at(-1) as Zxid
+    const lastEpoch = last >> 32n
+
     for (let kept = 0; kept <= length; kept++) {
-      for (const leaderEpoch of [last >> 32n, (last >> 32n) + 2n]) {
-        for (const proposed of [0n, 1n, 2n]) {
-          const base = leaderEpoch === last >> 32n ? last : leaderEpoch << 32n
-          const outstanding = [base + 1n, base + 2n].slice(0, Number(proposed))
-          for (let has = 0; has <= length; has++) {
-            const learner = committed.slice(0, has)
-            const end = learner.at(-1) ?? 0n
-            for (const logFrom of [null, 0n, z(1, 2)])
-              yield { committed, kept, outstanding, leaderEpoch, learner, position: end, logFrom }
-            // A learner with a transaction of a later epoch was synchronized in that epoch, so it
-            // has all earlier ones.
-            const own = (
-              has === length ? [end + 1n, makeZxid((end >> 32n) + 1n, 1n)] : [end + 1n]
-            ).filter(
-              (zxid) =>
-                zxid > 1n &&
-                !committed.includes(zxid) &&
-                !outstanding.includes(zxid) &&
-                zxid >> 32n < leaderEpoch,
-            )
-            for (const zxid of own)
-              yield {
-                committed,
-                kept,
-                outstanding,
-                leaderEpoch,
-                learner: [...learner, zxid],
-                position: zxid,
-                logFrom: null,
-              }
-          }
-          if (outstanding.length > 0)
-            yield {
-              committed,
-              kept,
-              outstanding,
-              leaderEpoch,
-              learner: [...committed, ...outstanding.slice(0, 1)],
-              position: base + 1n,
-              logFrom: null,
-            }
+      for (const leaderEpoch of [lastEpoch, lastEpoch + 2n]) {
+        const base = leaderEpoch === lastEpoch ? last : makeZxid(leaderEpoch, 0n)
+        for (const outstanding of [[], [base + 1n], [base + 1n, base + 2n]]) {
+          yield { committed, kept, outstanding, leaderEpoch }
         }
       }
     }
   }
+}
+
+/** Learners with every prefix of the leader's history. Some also have an uncommitted proposal. */
+function* learnersOf(leader: Leader): IterableIterator<Learner> {
+  const { committed, outstanding } = leader
+  for (let length = 0; length <= committed.length; length++) {
+    const prefix = committed.slice(0, length)
+    for (const logFrom of [null, 0n, z(1, 2)]) yield learnerWith(prefix, logFrom)
+    for (const zxid of lostProposalsAfter(prefix, leader)) yield learnerWith([...prefix, zxid])
+  }
+
+  const [proposal] = outstanding
+  if (proposal !== undefined) yield learnerWith([...committed, proposal])
+}
+
+function learnerWith(log: readonly Zxid[], logFrom: Zxid | null = null): Learner {
+  return { learner: log, position: log.at(-1) ?? 0n, logFrom }
+}
+
+/** The proposals of earlier leaders that could follow `prefix`, and that this leader lacks. */
+function lostProposalsAfter(prefix: readonly Zxid[], leader: Leader): Zxid[] {
+  const { committed, outstanding, leaderEpoch } = leader
+  const end = prefix.at(-1) ?? 0n
+  const candidates = [end + 1n]
+  // A learner with a transaction of a later epoch was synchronized in that epoch, so it has all
+  // earlier ones.
+  if (prefix.length === committed.length) candidates.push(makeZxid((end >> 32n) + 1n, 1n))
+
+  const isOfEarlierLeader = (zxid: Zxid) => zxid > 1n && zxid >> 32n < leaderEpoch
+  const known = [...committed, ...outstanding]
+  return candidates.filter((zxid) => isOfEarlierLeader(zxid) && !known.includes(zxid))
 }
 
 function shorten(history: readonly Zxid[]): string[] {
@@ -414,20 +420,16 @@ function shorten(history: readonly Zxid[]): string[] {
 
 function draw(situation: Situation): string[] {
   const { committed, kept, outstanding, learner, position } = situation
-  const columns = [...new Set([...committed, ...outstanding, ...learner])].sort((a, b) =>
-    a < b ? -1 : 1,
-  )
+  const columns = [...new Set([...committed, ...outstanding, ...learner])].sort(ascending)
   const cells = (mark: (zxid: Zxid) => string) =>
     columns.map((zxid) => mark(zxid).padEnd(12)).join('')
   const window = new Set(committed.slice(committed.length - kept))
-  const ofLeader = (zxid: Zxid) =>
-    window.has(zxid)
-      ? '■'
-      : committed.includes(zxid)
-        ? '□'
-        : outstanding.includes(zxid)
-          ? 'proposed'
-          : '·'
+  const ofLeader = (zxid: Zxid) => {
+    if (window.has(zxid)) return '■'
+    if (committed.includes(zxid)) return '□'
+    return outstanding.includes(zxid) ? 'proposed' : '·'
+  }
+
   return [
     `the leader is in epoch ${situation.leaderEpoch}`,
     situation.logFrom === null
@@ -445,12 +447,13 @@ function formatDecision(decision: SyncDecision, situation: Situation): string {
   if (decision.kind === 'LOG') return `LOG: read the log files up to ${formatId(decision.upTo)}`
   const { kind, zxid, from, continueAfter } = decision
   const log = logOf(situation)
-  const first =
-    from < log.size && from >= 0
-      ? `, then the transactions from ${formatId(log.at(from).zxid)} onwards`
-      : from === log.size
-        ? ''
-        : `, then the transactions from index ${from} onwards, but committedLog has no such index`
+  let first = ''
+  if (from < log.size && from >= 0) {
+    first = `, then the transactions from ${formatId(log.at(from).zxid)} onwards`
+  } else if (from !== log.size) {
+    first = `, then the transactions from index ${from} onwards, but committedLog has no such index`
+  }
+
   return (
     `${kind}${kind === 'DIFF' ? '' : `(${formatId(zxid)})`}${first}; ` +
     `the learner continues after ${formatId(continueAfter)}`

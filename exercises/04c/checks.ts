@@ -234,6 +234,7 @@ function leader(voters: number): LeaderState {
     syncLimit: 5,
     committedLog: new CommittedLog(),
   }
+
   const start = makeZxid(1n, 0n)
   const state = Object.assign(createLeader(settings), {
     zabState: 'BROADCAST',
@@ -242,6 +243,7 @@ function leader(voters: number): LeaderState {
     lastCommitted: start,
     lastFlushed: start,
   })
+
   for (const sid of [...Array.from({ length: voters }, (_, i) => i + 2), 9, 10]) {
     const learnerType = sid === voters + 1 || sid === 10 ? 'observer' : 'participant'
     state.learners.set(
@@ -256,6 +258,7 @@ function leader(voters: number): LeaderState {
       state.forwardingFollowers = [...state.forwardingFollowers, sid]
     else state.observingLearners = [...state.observingLearners, sid]
   }
+
   return state as LeaderState
 }
 
@@ -296,7 +299,8 @@ function draw(random: Prng): Op {
 function play(ops: readonly Op[]): Deviation | null {
   const state = leader(3)
   const disks = new Map([1, 2, 3, 4].map((sid) => [sid, 0]))
-  let [proposed, committed] = [0, 0]
+  let proposed = 0
+  let committed = 0
   for (const { kind, number, sid } of ops) {
     const at = disks.get(sid) ?? 0
     const to = Math.min(at + number, proposed)
@@ -312,7 +316,7 @@ function play(ops: readonly Op[]): Deviation | null {
     const expected = numbers.map((one) => `commit ${one}`)
     const applied = seen.filter((one) => one.startsWith('commit'))
     const sent = seen.filter((one) => one.startsWith('COMMIT')).map((one) => one.toLowerCase())
-    if (applied.join() !== expected.join() || sent.join() !== expected.join())
+    if (applied.join() !== expected.join() || sent.join() !== expected.join()) {
       return {
         expected: expected.join(', ') || 'nothing is committed',
         seen: seen.join(', ') || 'nothing',
@@ -320,6 +324,7 @@ function play(ops: readonly Op[]): Deviation | null {
           'proposals on disk: ' +
           `${[...disks].map(([one, count]) => `${count} on server ${one}`).join(', ')}`,
       }
+    }
   }
   return null
 }

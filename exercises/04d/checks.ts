@@ -140,11 +140,13 @@ export const checks: Checks = {
       'the server is an observer',
       'the observer receives INFORMs for transactions 1.1, 1.2 and 1.4, in this order',
     ]
+
     const state = follower('observer')
     const out: LearnerEffect[] = []
     for (const counter of [1, 2, 4])
       onServingPacket(state, out, quorumPacket('INFORM', z(counter), utf8('txn')))
     ackFlushed(state, out, z(2))
+
     const expected = ['append 1.1', 'commit 1.1', 'append 1.2', 'commit 1.2', 'abandon']
     same(out.flatMap(describe), expected, {
       given,
@@ -220,12 +222,13 @@ function does(ops: readonly Op[], expected: readonly string[], because: string):
 
 function feed(state: LearnerState, out: LearnerEffect[], kind: Op[0], zxid: Zxid): void {
   if (kind === 'durable') ackFlushed(state, out, zxid)
-  else
+  else {
     onServingPacket(
       state,
       out,
       quorumPacket(kind, zxid, kind === 'COMMIT' ? null : utf8(`txn ${formatZxid(zxid)}`)),
     )
+  }
 }
 
 function describe(effect: LearnerEffect): string[] {
@@ -247,23 +250,31 @@ function draw(random: Prng): Op {
 /** Compares with a simple model of three counters. */
 function play(ops: readonly Op[]): Deviation | null {
   const state = follower()
-  let [proposed, committed, durable] = [0, 0, 0]
+  let proposed = 0
+  let committed = 0
+  let durable = 0
   for (const [kind, count] of ops) {
     const out: LearnerEffect[] = []
     const expected: string[] = []
     const last = kind === 'PROPOSAL' ? proposed + Number(count) : proposed
-    const begin = kind === 'PROPOSAL' ? proposed : kind === 'COMMIT' ? committed : durable
+    let begin = durable
+    if (kind === 'PROPOSAL') begin = proposed
+    if (kind === 'COMMIT') begin = committed
     const end = Math.min(begin + Number(count), last)
+
+    let effect = 'ACK'
+    if (kind === 'PROPOSAL') effect = 'append'
+    if (kind === 'COMMIT') effect = 'commit'
     for (let number = begin + 1; number <= end; number++) {
-      expected.push(
-        `${kind === 'PROPOSAL' ? 'append' : kind === 'COMMIT' ? 'commit' : 'ACK'} 1.${number}`,
-      )
+      expected.push(`${effect} 1.${number}`)
       if (kind !== 'durable') feed(state, out, kind, z(number))
     }
     if (kind === 'durable') feed(state, out, kind, z(end))
+
     if (kind === 'PROPOSAL') proposed = end
     else if (kind === 'COMMIT') committed = end
     else durable = end
+
     const seen = out.flatMap(describe)
     if (seen.join() !== expected.join())
       return { expected: expected.join(', ') || 'nothing', seen: seen.join(', ') || 'nothing' }

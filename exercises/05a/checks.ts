@@ -10,6 +10,7 @@ const without = (perm: number): readonly ACL[] => [
 export const checks: Checks = {
   'a write is checked against the results of all earlier writes'() {
     const because = 'writes are applied in the order in which they were prepared'
+
     outcomes(
       [{ create: '/a' }, { set: '/a', version: 0 }, ['ben', { set: '/a', version: 0 }]],
       ['create /a', 'set /a to version 1', 'BADVERSION'],
@@ -25,6 +26,7 @@ export const checks: Checks = {
       ['create /a', 'set /a to version 1', 'set /a to version 2'],
       because,
     )
+
     outcomes(
       [{ create: '/a' }, { delete: '/a' }, { set: '/a' }],
       ['create /a', 'delete /a', 'NONODE'],
@@ -40,6 +42,7 @@ export const checks: Checks = {
       ['create /a', 'set /a to version 1', 'BADVERSION'],
       because,
     )
+
     outcomes(
       [{ create: '/a' }, { delete: '/a' }, { create: '/a' }, { set: '/a', version: 0 }],
       ['create /a', 'delete /a', 'create /a', 'set /a to version 1'],
@@ -213,12 +216,14 @@ export const checks: Checks = {
     ]
     const because =
       '/a starts with 8 bytes of data, and its quota allows at most 10 bytes and one znode'
+
     outcomes(
       [...limited, { set: '/a', data: '1234567890' }],
       [...made, 'set /a to version 1'],
       because,
     )
     outcomes([...limited, { set: '/a', data: '12345678901' }], [...made, 'QUOTAEXCEEDED'], because)
+
     const first =
       'the request exceeds the quota and also has the wrong version, but the quota is checked first'
     outcomes(
@@ -226,6 +231,7 @@ export const checks: Checks = {
       [...made, 'QUOTAEXCEEDED'],
       first,
     )
+
     outcomes(
       [...limited, { set: '/a' }, { set: '/a', data: '12' }],
       [...made, 'set /a to version 1', 'set /a to version 2'],
@@ -257,12 +263,14 @@ export const checks: Checks = {
         'transaction 1 creates /a, and transaction 2 writes to it: ' +
         'what is the zxid in the record of /a now?',
     })
+
     leader.ask({ set: '/a' })
     same(leader.willBe('/a')?.dataLength, 0, {
       given:
         'Ada creates /a, writes 4 bytes, and then sets the data to null: ' +
         'what is the dataLength in the record of /a now?',
     })
+
     leader.ask({ delete: '/a' })
     const root = leader.willBe('/')
     same([root?.childCount, root?.zxid], [1, 4n], {

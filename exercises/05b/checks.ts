@@ -138,6 +138,7 @@ export const checks: Checks = {
     same(formatTxn(leader.prepare(request)), 'MARSHALLINGERROR', {
       given: 'the multi request is cut off in the middle of its first header',
     })
+
     let thrown = 'nothing'
     try {
       leader.ask({ multi: [{ create: '/b' }, { create: '/c', mode: 'PERSISTENT_WITH_TTL' }] })
@@ -151,6 +152,7 @@ export const checks: Checks = {
         'a second request then creates /b',
       because: 'the multi is malformed, so all of its changes must be rolled back',
     })
+
     const txn = leader.ask({
       multi: [{ create: '/d' }, { create: '/e', mode: 'PERSISTENT_WITH_TTL' }],
     })

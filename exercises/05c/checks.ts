@@ -222,6 +222,7 @@ export const checks: Checks = {
       'Ben’s client is now connected to another server',
       leader,
     )
+
     const local = new PreparingLeader()
     local.sessions.locals = { mayBeLocal: () => true }
     local.sessions.removeSession(sessionOf('cleo'))
@@ -252,6 +253,7 @@ export const checks: Checks = {
       'create /zookeeper/quota/a/zookeeper_stats',
     ]
     const because = 'the quota for /a and everything below it is 2 znodes and 5 bytes'
+
     outcomes(
       [...limited, { create: '/a/b', data: '12345' }, 'apply', { create: '/a/c' }],
       [...made, 'create /a/b', 'QUOTAEXCEEDED'],
@@ -290,6 +292,7 @@ export const checks: Checks = {
         'the built-in znode /zookeeper is counted in the root’s childCount, ' +
         'but not in the root’s cversion',
     })
+
     const { zxid, exists, version, cversion, aversion, childCount, dataLength, ephemeralOwner } =
       leader.willBe('/a') ?? {}
     same(
@@ -313,9 +316,11 @@ export const checks: Checks = {
     same(leader.willBe('/a')?.acl, OPEN_ACL_UNSAFE, {
       given: 'transaction 1 creates /a: what is the access list of /a?',
     })
+
     same(made(OpCode.create2, '/a', CreateMode.PERSISTENT).leader.willBe('/a')?.dataLength, 0, {
       given: '/a is created without data: what is its dataLength?',
     })
+
     for (const [type, mode, owner] of [
       [OpCode.create2, CreateMode.EPHEMERAL, sessionOf('ada')],
       [OpCode.create2, CreateMode.PERSISTENT, 0n],

@@ -64,6 +64,7 @@ export const checks: Checks = {
     same(later.poll(40), ['ada'], {
       given: 'ada gets a 15 ms timeout at time 0, and again at time 14; poll is called at time 40',
     })
+
     const earlier = new ExpiryQueue<string>(TICK, 0)
     earlier.update('ada', 100, 0)
     earlier.update('ada', 5, 0)
@@ -90,6 +91,7 @@ export const checks: Checks = {
         'poll is called at time 100',
       ],
     })
+
     queue.update('ada', 15, 100)
     same(queue.poll(130), ['ada'], {
       given:
@@ -132,6 +134,7 @@ export const checks: Checks = {
     queue.update('ada', 35, 0)
     queue.update('cleo', 5, 0)
     queue.poll(10)
+
     const given = [
       'ada and ben each get a 15 ms timeout',
       'then ada’s timeout is changed to 35 ms, and cleo gets a 5 ms timeout',
@@ -145,6 +148,7 @@ export const checks: Checks = {
       ],
       { given },
     )
+
     queue.remove('ben')
     same(queue.listing(), [[40, ['ada']]], {
       given: [...given, 'then ben is removed'],
@@ -222,7 +226,8 @@ function play(ops: readonly Op[]): Deviation | null {
         .filter(({ deadline }) => deadline <= now)
         .sort((a, b) => a.deadline - b.deadline)
       waiting = waiting.filter(({ deadline }) => deadline > now)
-      const [expected, seen] = [show(due.map(({ name }) => name)), show(queue.poll(now))]
+      const expected = show(due.map(({ name }) => name))
+      const seen = show(queue.poll(now))
       if (expected !== seen) return { expected, seen: `${seen}, at ${now}` }
     }
   }
@@ -230,11 +235,8 @@ function play(ops: readonly Op[]): Deviation | null {
 }
 
 function formatOp(op: Op): string {
-  const text =
-    op.kind === 'update'
-      ? `${op.name}’s timeout is set to ${op.timeout} ms`
-      : op.kind === 'remove'
-        ? `${op.name} is removed`
-        : 'poll'
+  let text = 'poll'
+  if (op.kind === 'update') text = `${op.name}’s timeout is set to ${op.timeout} ms`
+  if (op.kind === 'remove') text = `${op.name} is removed`
   return op.after === 0 ? text : `${op.after} ms later: ${text}`
 }

@@ -6,7 +6,9 @@ import type { Checks } from '../support/exercise.ts'
 
 type Watch = readonly [path: string, watcher: Watcher, mode: WatcherMode]
 
-const [ADA, BEN, CLEO] = [1, 2, 3] as const
+const ADA = 1
+const BEN = 2
+const CLEO = 3
 
 export const checks: Checks = {
   'a standard watch fires once'() {
@@ -91,6 +93,7 @@ export const checks: Checks = {
         `Ada has a PERSISTENT watch and a PERSISTENT_RECURSIVE watch on /a`,
         `Ada’s ${removed} watch is removed`,
       ]
+
       same(manager.remove('/a', ADA, 'STANDARD'), false, {
         given: [
           given[0] as string,
@@ -103,9 +106,11 @@ export const checks: Checks = {
       same(manager.remove('/a', ADA, removed), false, {
         given: [...given, '`remove` is called again: what does it return?'],
       })
+
       expectNotified(manager.trigger('/a'), rest[0], { given: [...given, '/a changes'] })
       expectNotified(manager.trigger('/a/b'), rest[1], { given: [...given, '/a/b changes'] })
     }
+
     const manager = managerOf([
       ['/a', ADA, 'PERSISTENT'],
       ['/a', ADA, 'PERSISTENT_RECURSIVE'],
@@ -117,6 +122,7 @@ export const checks: Checks = {
     ]
     same(manager.remove('/a', ADA), true, { given: [...given, 'what does `remove` return?'] })
     expectNotified(manager.trigger('/a/b'), [BEN], { given: [...given, '/a/b changes'] })
+
     same(manager.remove('/c', ADA), false, {
       given: ['no client watches /c', 'what does `remove` return if you call it for Ada and /c?'],
     })
@@ -224,6 +230,7 @@ export const checks: Checks = {
     ]
     const manager = managerOf(watches)
     const given = [...watches.map(formatWatch), '/a has changed']
+
     manager.trigger('/a')
     same([manager.watchCount, manager.pathCount, manager.watcherCount], [2, 2, 2], {
       given: [...given, 'how many watches are left, on how many paths, and for how many clients?'],
@@ -245,6 +252,7 @@ export const checks: Checks = {
       ]),
       { given: [...given, 'which paths does each client watch?'] },
     )
+
     manager.add('/a', ADA, 'STANDARD')
     expectNotified(manager.trigger('/a'), [ADA], {
       given: [...given, 'Ada sets a new watch on /a, and then /a changes'],
@@ -337,17 +345,19 @@ function play(ops: readonly Op[]): Deviation | null {
     const seen = [
       ...manager.trigger(op.path, op.suppress === null ? undefined : new Set([op.suppress])),
     ].sort((a, b) => a - b)
-    if (show(seen) !== show(expected))
+    if (show(seen) !== show(expected)) {
       return {
         expected: expected.map(nameOf).join(', ') || 'nobody',
         seen: seen.map(nameOf).join(', ') || 'nobody',
       }
+    }
     const entries = new Set(watches.map(([path, watcher]) => `${watcher} ${path}`)).size
-    if (manager.watchCount !== entries)
+    if (manager.watchCount !== entries) {
       return {
         expected: `${entries} watches are left`,
         seen: `${manager.watchCount} watches are left`,
       }
+    }
   }
   return null
 }

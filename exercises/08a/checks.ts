@@ -39,6 +39,7 @@ export const checks: Checks = {
       'a length of 0 means that nothing has been written here yet',
     )
     reads(HEADER, ['end'], 'the file contains only a header')
+
     const old = new Uint8Array(100)
     old[12] = 0x42
     reads(
@@ -126,6 +127,7 @@ export const checks: Checks = {
         `the length of record 2 is ${length}, but it must be between 0 and ${MAX}`,
       )
     }
+
     const torn = new Uint8Array(12).fill(0xff)
     const damage = `damaged at offset ${WHOLE.length}`
     reads(
@@ -134,6 +136,7 @@ export const checks: Checks = {
       'three records are followed by a length field of -1, and then the file ends',
       'an interrupted write cannot produce a length like this',
     )
+
     const largest = encodeLogRecord(txn(9n, MAX))
     reads(
       concatBytes([HEADER, largest]),

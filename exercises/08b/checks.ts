@@ -1,4 +1,4 @@
-import { fromUtf8, Prng, utf8 } from '../../src/kernel/index.ts'
+import { ascending, fromUtf8, Prng, utf8 } from '../../src/kernel/index.ts'
 import { DataTree } from '../../src/tree/data-tree.ts'
 import { parentPath } from '../../src/tree/paths.ts'
 import { limitPath, statPath } from '../../src/tree/quota.ts'
@@ -43,6 +43,7 @@ export const checks: Checks = {
         given: [...given, 'what does /a/b look like?'],
       },
     )
+
     const counted = new DataTree()
     apply(counted, create('/a', -1), 1n)
     apply(counted, create('/a/b', -1), 2n)
@@ -81,6 +82,7 @@ export const checks: Checks = {
     same(tree.getNode('/a')?.mtime, TIME + 3n, {
       given: [...given, `the third change was made at ${TIME + 3n} ms: what is the mtime of /a?`],
     })
+
     same(after([create('/b', 1), set('/a', 'sold', 1)]).outcomes, ['OK', 'NONODE'], {
       given: [
         '1. create /b',
@@ -106,6 +108,7 @@ export const checks: Checks = {
       given: [...given, 'does /a/b exist, and what are the `children` of /a?'],
       because: '`children` is null whenever a znode has no children, even if it once had some',
     })
+
     same(
       after([create('/a', 1), create('/a/b', 1), create('/a/c', 2), remove('/a/b')]).tree.getNode(
         '/a',
@@ -125,6 +128,7 @@ export const checks: Checks = {
       create('/a/c', 2),
       remove('/a/b'),
     ]
+
     const tree = limited()
     const empty = limited().approximateDataSize
     const sizes: string[] = []
@@ -137,6 +141,7 @@ export const checks: Checks = {
           `${stats}; session 7 owns ${[...tree.ephemeralsOf(7n)].join(' ') || 'no znodes'}`,
       )
     }
+
     same(
       sizes,
       [
@@ -156,6 +161,7 @@ export const checks: Checks = {
         ],
       },
     )
+
     const other = new DataTree({ digest: true })
     for (const [i, change] of [
       create('/a', 1),
@@ -165,12 +171,14 @@ export const checks: Checks = {
       remove('/a/b'),
     ].entries()) {
       apply(other, change, BigInt(1 + i))
+
       const again = new DataTree({ digest: true })
       const cursor = other.cursor()
       for (const [id, acl] of other.acls.entries()) again.restoreAcl(id, acl)
       for (let entry = cursor.next(); entry !== undefined; entry = cursor.next())
         again.restoreNode(entry.path, entry.data, entry.aclId, entry.stat)
       again.finishRestore()
+
       const given = [
         `the tree keeps a digest, and these changes have been applied: ${changes
           .slice(0, i + 1)
@@ -232,6 +240,7 @@ export const checks: Checks = {
         '/a/b and /a/c are created, and /a/c is deleted. ' +
         'Then both create transactions are replayed. What does /a look like?',
     })
+
     const { tree: other } = after([
       create('/a', 1),
       create('/a/b', 1),
@@ -395,17 +404,17 @@ function apply(tree: DataTree, change: Change, zxid: bigint): string {
 function historyOf(random: Prng, length: number): Change[] {
   const changes: Change[] = []
   while (changes.length < length) {
-    const path = random.pick(PATHS)
-    const wanted = random.pick(['create', 'create', 'delete', 'set'] as const)
-    const change =
-      wanted === 'create'
-        ? create(path, 0, random.pick([0n, 7n]))
-        : wanted === 'delete'
-          ? remove(path)
-          : set(path, String(changes.length), 0)
+    const change = randomChange(random, String(changes.length))
     if (isHistory([...changes, change])) changes.push(change)
   }
   return numbered(changes)
+}
+
+function randomChange(random: Prng, data: string): Change {
+  const path = random.pick(PATHS)
+  const kind = random.pick(['create', 'create', 'delete', 'set'] as const)
+  if (kind === 'create') return create(path, 0, random.pick([0n, 7n]))
+  return kind === 'delete' ? remove(path) : set(path, data, 0)
 }
 
 /** True if each change is possible after the previous ones. */
@@ -455,6 +464,7 @@ function fuzzy(
   const history = numbered(changes)
   const begin = Math.min(from, history.length)
   const { tree } = after(history.slice(0, begin))
+
   const acls = tree.acls.entries()
   const cursor = tree.cursor()
   const entries: TreeEntry[] = []
@@ -470,6 +480,7 @@ function fuzzy(
     apply(tree, change, BigInt(i + 1))
   }
   walk(100)
+
   const copy = new DataTree()
   for (const [id, acl] of acls) copy.restoreAcl(id, acl)
   for (const { path, data, aclId, stat } of entries) {
@@ -477,7 +488,9 @@ function fuzzy(
     if (trouble !== undefined) return { expected: 'a snapshot that can be read', seen: trouble }
   }
   copy.finishRestore()
+
   for (const [i, change] of history.entries()) if (i >= begin) apply(copy, change, BigInt(i + 1))
+
   const expected = modelOf(history)
   const seen = formatTree(copy)
   const at = expected.findIndex((line, i) => line !== seen[i])
@@ -505,14 +518,14 @@ function modelOf(history: readonly Change[]): string[] {
     const zxid = i + 1
     const parent = nodes.get(parentPath(change.path)) as Node
     const node = nodes.get(change.path)
-    if (change.kind === 'set')
+    if (change.kind === 'set') {
       nodes.set(change.path, {
         ...(node as Node),
         data: change.data,
         version: change.version,
         mzxid: zxid,
       })
-    else parent.pzxid = zxid
+    } else parent.pzxid = zxid
     if (change.kind === 'create') {
       parent.created = change.cversion
       nodes.set(change.path, {
@@ -549,7 +562,7 @@ function formatNode(tree: DataTree, path: string): string {
   const data = node.data === null ? '' : fromUtf8(node.data)
   const children = [...(node.children ?? [])]
     .filter((child) => child !== 'zookeeper')
-    .sort((a, b) => (a < b ? -1 : 1))
+    .sort(ascending)
   return describe('', { data, version, czxid, mzxid, created: cversion, pzxid }, children)
 }
 

@@ -41,11 +41,12 @@ export const checks: Checks = {
       'lock-000000001x',
       '0000000012',
       '',
-    ])
+    ]) {
       same(lineOf([name]), [], {
         given: `the only znode is called ‘${name}’: which clients are in line?`,
         because: 'a valid name ends with a word, a dash, and a number padded to ten characters',
       })
+    }
   },
 
   'lineOf puts the waiting clients in order of arrival'() {
@@ -137,7 +138,8 @@ export const checks: Checks = {
       const holders = line.filter((me, i) => readersTogether(line.slice(0, i), me) === undefined)
       const given = [`the line: ${kinds.join(', ') || 'empty'}`, 'which clients hold the lock?']
       const writer = kinds.indexOf('write')
-      const expected = writer === 0 ? 1 : writer < 0 ? kinds.length : writer
+      const readersInFront = writer < 0 ? kinds.length : writer
+      const expected = writer === 0 ? 1 : readersInFront
       same(names(holders), names(line.slice(0, expected)), {
         given,
         because:

@@ -68,7 +68,7 @@ export const checks: Checks = {
   'each member except the first deletes its znode and then waits for the first member'() {
     for (let count = 2; count <= 5; count++) {
       const members = NAMES.slice(0, count)
-      for (const mine of members.slice(1))
+      for (const mine of members.slice(1)) {
         leaves(
           members,
           mine,
@@ -76,6 +76,7 @@ export const checks: Checks = {
           'the first member leaves last, and when it deletes its znode, ' +
             'all the others wake up at once',
         )
+      }
     }
   },
 
@@ -128,6 +129,7 @@ function play(seed: number, dies: boolean): void {
   const remove = (name: string) => {
     members = members.filter((other) => other !== name)
   }
+
   for (let turn = 0; waiting.size > 0; turn++) {
     if (victim !== null && turn > 0 && random.below(3) === 0) {
       lines.push(`${victim} dies, and its znode disappears`)
@@ -136,11 +138,12 @@ function play(seed: number, dies: boolean): void {
       victim = null
       continue
     }
+
     const ready = [...waiting]
       .filter(([, other]) => other === null || !members.includes(other))
       .map(([name]) => name)
     if (ready.length === 0) {
-      if (victim === null)
+      if (victim === null) {
         throw new WrongAnswer(
           'at least one member can continue',
           'all of them are waiting: ' +
@@ -149,17 +152,21 @@ function play(seed: number, dies: boolean): void {
             given: lines,
           },
         )
+      }
       continue
     }
+
     const name = random.pick(ready)
     const step = leaving(members, name)
     lines.push(`${name} sees ${members.join(' ') || 'no member'}: ${formatStep(step)}`)
-    if (lines.length > 100)
+    if (lines.length > 100) {
       throw new WrongAnswer(
         'in the end, all the members have left',
         'a member keeps repeating the same step',
         { given: lines.slice(0, 12) },
       )
+    }
+
     if (step.kind === 'deleteMine' || (step.kind === 'waitFor' && step.deleteMine)) remove(name)
     if (step.kind === 'waitFor') waiting.set(name, step.other)
     else if (step.kind === 'deleteMine') waiting.set(name, null)

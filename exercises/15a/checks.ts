@@ -14,7 +14,8 @@ const RECORDED = readFileSync(new URL('histories.txt', import.meta.url), 'utf8')
 
 export const checks: Checks = {
   'no two writes return the same version'() {
-    const [first, third] = [write('ada', 0, 5, 1), write('cy', 2, 7, 3)]
+    const first = write('ada', 0, 5, 1)
+    const third = write('cy', 2, 7, 3)
     rejects([first, write('ben', 1, 6, 1)], 'one of the writes has replaced the other')
     rejects([first, write('ben', 1, 6, 2), third, write('dan', 3, 8, 1)], 'version 1 occurs twice')
     accepts([write('ada', 0, 5, 2), write('ben', 1, 6, 1)], 'the writes overlap: any order is fine')

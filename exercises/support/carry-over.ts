@@ -17,43 +17,70 @@ const MOVED: readonly (readonly [from: string, to: string])[] = [
  * Throws if one of the functions is missing in `saved`.
  */
 export function carryOver(saved: string, starter: string, cut: readonly string[]): string {
-  const [from, to] = [parse(saved), parse(starter)]
+  const from = parse(saved)
+  const to = parse(starter)
+  const pairs = cut.map((name) => ({
+    theirs: functionNamed(from, name),
+    ours: functionNamed(to, name),
+  }))
+
+  return apply(starter, [...pairs.flatMap(copyBody), ...copyHelpers(pairs)])
+}
+
+/** One function, in the learner's file (`theirs`) and in today's starter (`ours`). */
+type Pair = Readonly<Record<'theirs' | 'ours', ReturnType<typeof functionNamed>>>
+
+function copyBody({ theirs, ours }: Pair): Edit[] {
+  const edits = [replace(ours.body, theirs.body)]
+  // The body uses the learner's names for the parameters.
+  for (const [i, parameter] of ours.parameters.entries()) {
+    const own = theirs.parameters[i]
+    if (own !== undefined) edits.push(replace(parameter.name, own.name))
+  }
+  return edits
+}
+
+/** Copies each declaration that the learner's bodies need and the starter lacks. */
+function copyHelpers(pairs: readonly Pair[]): Edit[] {
+  const scopes = matchScopes(pairs)
+  const names = new Set(pairs.flatMap(({ theirs }) => identifiersIn(theirs.body)))
+  const copied = new Set<ts.Node>()
   const edits: Edit[] = []
-  const copied: ts.Node[] = []
-  /** Where the declarations of each scope of the saved file go. */
-  const scopes = new Map<ts.Node, ts.Node>()
-  for (const name of cut) {
-    const [theirs, ours] = [functionNamed(from, name), functionNamed(to, name)]
-    edits.push(replace(ours.body, theirs.body))
-    // The body uses the learner's names for the parameters.
-    for (const [i, parameter] of ours.parameters.entries()) {
-      const own = theirs.parameters[i]
-      if (own !== undefined) edits.push(replace(parameter.name, own.name))
+
+  // The loop also visits the names that it adds, so it finds the helpers of helpers.
+  for (const name of names) {
+    for (const { helper, target } of missingDeclarations(scopes, name)) {
+      if (copied.has(helper)) continue
+      edits.push(insertion(helper, name, target))
+
+      // An import is copied one name at a time, so another name may need it again.
+      if (ts.isImportDeclaration(helper)) continue
+      copied.add(helper)
+      for (const used of identifiersIn(helper)) names.add(used)
     }
-    copied.push(theirs.body)
+  }
+  return edits
+}
+
+/** Maps each scope around the learner's functions to the same scope in the starter. */
+function matchScopes(pairs: readonly Pair[]): Map<ts.Node, ts.Node> {
+  const scopes = new Map<ts.Node, ts.Node>()
+  for (const { theirs, ours } of pairs) {
     const ourScopes = scopesAround(ours)
     for (const [i, scope] of scopesAround(theirs).entries()) {
       const same = ourScopes[i]
       if (same !== undefined) scopes.set(scope, same)
     }
   }
-  const used = new Set<string>()
-  // The loop also visits the helpers that it appends, so it finds the helpers of helpers.
-  for (const node of copied) {
-    for (const name of identifiersIn(node)) {
-      if (used.has(name)) continue
-      used.add(name)
-      for (const [scope, target] of scopes) {
-        if (declarationsOf(target, name).length > 0) continue
-        for (const helper of declarationsOf(scope, name)) {
-          if (!ts.isImportDeclaration(helper) && copied.includes(helper)) continue
-          if (!ts.isImportDeclaration(helper)) copied.push(helper)
-          edits.push(insertion(helper, name, target))
-        }
-      }
-    }
+  return scopes
+}
+
+/** The learner's declarations of a name, each with the starter's scope that lacks it. */
+function* missingDeclarations(scopes: ReadonlyMap<ts.Node, ts.Node>, name: string) {
+  for (const [scope, target] of scopes) {
+    if (declarationsOf(target, name).length > 0) continue
+    for (const helper of declarationsOf(scope, name)) yield { helper, target }
   }
-  return apply(starter, edits)
 }
 
 function replace(ours: ts.Node, theirs: ts.Node): Edit {

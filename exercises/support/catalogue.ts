@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { ascending } from '../../src/kernel/index.ts'
 import { root } from '../../tools/root.ts'
 import type { Exercise, Variants } from './exercise.ts'
 
@@ -26,20 +27,23 @@ export interface Entry extends Exercise {
 export function allIds(): string[] {
   return readdirSync(join(root, 'exercises'))
     .filter((name) => /^\d\d[a-z]$/.test(name))
-    .sort((a, b) => (a < b ? -1 : 1))
+    .sort(ascending)
 }
 
 /** Reads one exercise; undefined when there is none of this id. */
 export async function findExercise(id: string): Promise<Entry | undefined> {
   const folder = `exercises/${id}`
   if (!/^\d\d[a-z]$/.test(id) || !existsSync(join(root, folder))) return undefined
+
   const { exercise } = (await import(pathToFileURL(join(root, folder, 'exercise.ts')).href)) as {
     exercise: Exercise
   }
+
   const readme = readFileSync(join(root, folder, 'README.md'), 'utf8')
   const [, title = ''] = new RegExp(`^# ${id} · (.+)\n`).exec(readme) ?? []
   const [, minutes = ''] = /^Time: about (\d+) minutes/m.exec(readme) ?? []
   const [, task = ''] = /^Time: .*\n\n((?:.+\n)+)/m.exec(readme) ?? []
+
   const file = exercise.source.slice(exercise.source.lastIndexOf('/') + 1)
   return {
     ...exercise,

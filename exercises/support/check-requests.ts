@@ -4,7 +4,7 @@
  */
 import { MultiRequest } from '../../src/client/multi.ts'
 import { encode } from '../../src/jute/index.ts'
-import { utf8 } from '../../src/kernel/index.ts'
+import { ascending, utf8 } from '../../src/kernel/index.ts'
 import type { ChangeRecord } from '../../src/pipeline/outstanding-changes.ts'
 import { PrepRequestProcessor } from '../../src/pipeline/prep/index.ts'
 import { newRequest, type Request } from '../../src/pipeline/request.ts'
@@ -132,7 +132,7 @@ export function formatTxn(txn: Txn): string {
     case 'closeSession':
       return (
         'the session ends, deleting ' +
-        `${[...(txn.paths2Delete ?? [])].sort((a, b) => (a < b ? -1 : 1)).join(' ') || 'nothing'}`
+        `${[...(txn.paths2Delete ?? [])].sort(ascending).join(' ') || 'nothing'}`
       )
     case 'setData':
       return `set ${txn.path} to version ${txn.version}`
@@ -195,6 +195,7 @@ function operationOf(ask: Operation) {
       record: { path, data: dataOf(ask), acl, flags: CreateMode[mode] },
     } as const
   }
+
   const { version = -1 } = ask
   if ('delete' in ask)
     return { type: OpCode.delete, record: { path: ask.delete, version } } as const

@@ -48,16 +48,18 @@ export function same<T>(
 
 /** An answer as a text: ids and zxids as numbers, sets and maps by their members. */
 export function show(value: unknown): string {
-  if (typeof value === 'bigint')
+  if (typeof value === 'bigint') {
     return value > 0xffffn || value < -0xffffn
       ? `0x${BigInt.asUintN(64, value).toString(16)}`
       : String(value)
+  }
   if (typeof value === 'string') return value
   if (value instanceof Uint8Array) return `${value.length} bytes`
-  if (value instanceof Set || Array.isArray(value))
+  if (value instanceof Set || Array.isArray(value)) {
     return value instanceof Set || value.length > 0
       ? `[${[...value].map(show).join(', ')}]`
       : 'nothing'
+  }
   if (value instanceof Map)
     return `{ ${[...value].map(([key, one]) => `${show(key)}: ${show(one)}`).join(', ')} }`
   if (typeof value === 'object' && value !== null) {
@@ -66,6 +68,14 @@ export function show(value: unknown): string {
       .join(', ')} }`
   }
   return String(value)
+}
+
+/** Returns a formatter for `same`. A learner's answer may not be a boolean at all. */
+export function showBoolean(ifTrue: string, ifFalse: string): (answer: boolean) => string {
+  return (answer) => {
+    if (typeof answer !== 'boolean') return String(answer)
+    return answer ? ifTrue : ifFalse
+  }
 }
 
 /** Whether two values are the same, part by part. */

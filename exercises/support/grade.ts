@@ -38,6 +38,7 @@ export async function grade(
   const entries = await allExercises()
   const runner = new Runner()
   const scratch = new Scratch()
+
   const report: GradeReport['folders'][number][] = []
   for (const folder of folders) {
     const exercises: Grade[] = []
@@ -45,10 +46,12 @@ export async function grade(
       onProgress(`${folder}: ${entry.id}`)
       exercises.push(await gradeOne(entry, folder, runner, scratch))
     }
+
     onProgress(`${folder}: build`)
     const stages = await gradeStages(folder, runner, options)
     // Nothing that one student's code has changed may be there for the next student.
     await runner.close()
+
     report.push({
       folder,
       passed: exercises.filter(({ status }) => status === 'passed').length,
@@ -56,6 +59,7 @@ export async function grade(
       stages,
     })
   }
+
   scratch.close()
   return { course: courseVersion(), firstSeed: options.firstSeed ?? 1, folders: report }
 }
@@ -78,6 +82,7 @@ function whyNoPoints(grades: readonly Grade[]): string | undefined {
 export function formatGrades({ folders }: GradeReport): string[] {
   const width = Math.max(...folders.map(({ folder }) => folder.length))
   const marks = { passed: '✔', failed: '✗', missing: '·' } as const
+
   const table = (part: 'exercises' | 'stages', cellOf: (grade: Grade) => string) => {
     const head = `${''.padEnd(width)}  ${folders[0]?.[part].map(({ id }) => id).join(' ') ?? ''}`
     const rows = folders.flatMap(({ folder, [part]: grades }) => {
@@ -90,6 +95,7 @@ export function formatGrades({ folders }: GradeReport): string[] {
     })
     return [head, ...rows]
   }
+
   const isHandedIn = (part: 'exercises' | 'stages') =>
     folders.some((folder) => folder[part].some(({ status }) => status !== 'missing'))
   const exercises = table('exercises', ({ status }) => marks[status])
@@ -109,13 +115,16 @@ async function gradeOne(
   const own = resolve(folder, basename(dirname(entry.mine)))
   const name = savedFileIn(own, entry)
   if (name === undefined) return gradeOf(entry, null, [])
+
   const text = upToDate(readFileSync(join(own, name), 'utf8'), entry)
   const copy = scratch.write(basename(entry.mine), text)
   const verdict = await runner.run(entry, copy)
+
   const objections = objectionsTo(text, entry)
   const errors = isPassed(verdict) ? typeErrors(join(fileURLToPath(copy))) : []
   const faults = [...objections, ...errors].map(({ line, message }) => `line ${line}: ${message}`)
   if (verdict.broken !== null) faults.push(verdict.broken.message)
+
   const checks = verdict.results.map(
     ({ name, outcome }) =>
       ({ name, status: outcome.kind === 'passed' ? 'passed' : 'failed' }) as const,

@@ -57,6 +57,7 @@ function objectionsIn(text: string, globals: readonly string[], judge: Judge): O
     ts.forEachChild(node, collect)
   }
   collect(tree)
+
   const faultOf: Judge = (node) => {
     if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) {
       return 'import() is not allowed here: import at the top of the file'
@@ -66,6 +67,7 @@ function objectionsIn(text: string, globals: readonly string[], judge: Judge): O
     }
     return judge(node)
   }
+
   return nodes.flatMap((node) => {
     const message = faultOf(node)
     if (message === null) return []

@@ -34,18 +34,22 @@ export async function judge(
   runner: Runner,
   options: RunOptions = {},
 ): Promise<Judgement> {
-  if (!hasBegun(entry))
+  if (!hasBegun(entry)) {
     return failed([
       `  ✗ ${entry.mine} is gone: leave with q, ` +
         `and npm run learn -- ${entry.id} gives you a fresh one`,
     ])
+  }
+
   const text = mineOf(entry)
   const objections = objectionsTo(text, entry)
   if (text.trim() === '') return failed(objections.map(({ message }) => `  ✗ ${message}`))
+
   const untilFailure = entry.isSlow === true
   const verdict = await runner.run(entry, mineUrl(entry), { untilFailure, ...options })
   // A misspelt field is undefined at run time, and a check would take that for a wrong rule.
   const errors = isExplained(verdict) ? typeErrors(join(root, entry.mine)) : []
+
   const lines = formatVerdict(entry, verdict, formatTypeErrors(errors))
   const changed = changedChecks(entry)
   if (changed !== null) lines.push('', `  ✗ ${changed}`)
@@ -68,6 +72,7 @@ export function confirmPass(entry: Entry): boolean {
     say(['', '  All checks pass. The compiler still objects:', ...errors])
     return false
   }
+
   recordProgress(entry.id, { state: 'passed' })
   const { id } = entry
   say([

@@ -58,13 +58,15 @@ class Measuring {
     const wrong = await this.ofWrong(names)
     await this.ofRight()
     const { alive, counts } = await this.ofMutants()
+
     const { mutants, killed, equivalent } = counts
     const score = mutants === equivalent ? 1 : killed / (mutants - equivalent)
-    if (score < LEAST_SCORE)
+    if (score < LEAST_SCORE) {
       faults.push(
         `the checks notice ${(100 * score).toFixed(0)} % of the mutants, ` +
           `not ${100 * LEAST_SCORE} %`,
       )
+    }
     return { wrong, ...counts, score, faults, alive }
   }
 
@@ -77,10 +79,11 @@ class Measuring {
   private async ofReference(): Promise<string[]> {
     const { entry, faults } = this
     const verdict = await this.runner.run(entry, urlOf(entry.source))
-    if (!isPassed(verdict))
+    if (!isPassed(verdict)) {
       faults.push(
         `the reference fails: ${failuresOf(verdict).join(', ')}${verdict.broken?.message ?? ''}`,
       )
+    }
     return verdict.results.map(({ name }) => name)
   }
 
@@ -109,11 +112,12 @@ class Measuring {
       const failures = failuresOf(await this.runVariant(variant))
       if (!names.includes(variant.caughtBy))
         faults.push(`wrong/${variant.name}: there is no check ‘${variant.caughtBy}’`)
-      else if (!failures.includes(variant.caughtBy))
+      else if (!failures.includes(variant.caughtBy)) {
         faults.push(
           `wrong/${variant.name} is not caught by ‘${variant.caughtBy}’ but by: ` +
             `${failures.join(', ') || 'none'}`,
         )
+      }
     }
     return wrong.length
   }
@@ -124,11 +128,12 @@ class Measuring {
     if (right.length < 2) faults.push(`there are ${right.length} right solutions, not 2`)
     for (const variant of right) {
       const verdict = await this.runVariant(variant)
-      if (!isPassed(verdict))
+      if (!isPassed(verdict)) {
         faults.push(
           `right/${variant.name} is refused by: ` +
             `${failuresOf(verdict).join(', ')}${verdict.broken?.message ?? ''}`,
         )
+      }
       for (const { message } of objectionsTo(this.textOf(variant), entry))
         faults.push(`right/${variant.name} is objected to: ${message}`)
     }
@@ -144,6 +149,7 @@ class Measuring {
     const names = new Set(mutants.map(({ name }) => name))
     for (const name of Object.keys(equivalent))
       if (!names.has(name)) faults.push(`equivalent: there is no mutant ‘${name}’`)
+
     const alive: string[] = []
     for (const { name, text } of mutants) {
       const copy = variantOf(text, entry.source, { name }, fromWorkspace)
@@ -152,6 +158,7 @@ class Measuring {
       else if (equivalent[name] !== undefined)
         faults.push(`equivalent: the mutant ‘${name}’ is noticed`)
     }
+
     const living = alive.filter((name) => equivalent[name] === undefined)
     const counts = {
       mutants: mutants.length,

@@ -49,6 +49,7 @@ const TALK = /^(note|notes\.\w+|assert|unreachable|kit\.log)$/
 export function mutantsOf(text: string, names?: readonly string[]): Mutant[] {
   const tree = parse(text)
   const bodies = names && bodiesOf(text, names)
+
   const mutants: Mutant[] = []
   const seen = new Map<string, number>()
   const add = (node: ts.Node, instead: string): void => {
@@ -61,6 +62,7 @@ export function mutantsOf(text: string, names?: readonly string[]): Mutant[] {
       text: text.slice(0, node.getStart(tree)) + instead + text.slice(node.end),
     })
   }
+
   const visit = (node: ts.Node): void => {
     if (isTalk(node, tree)) return
     mutate(node, tree, add)
@@ -72,6 +74,7 @@ export function mutantsOf(text: string, names?: readonly string[]): Mutant[] {
     if (isChosen ?? ts.isBlock(node)) visit(node)
     else ts.forEachChild(node, within)
   }
+
   within(tree)
   return mutants
 }
@@ -144,5 +147,6 @@ function isTalk(node: ts.Node, tree: ts.SourceFile): boolean {
 
 function short(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ')
-  return line === ';' ? '' : line.length <= 60 ? line : `${line.slice(0, 57)}...`
+  if (line === ';') return ''
+  return line.length <= 60 ? line : `${line.slice(0, 57)}...`
 }

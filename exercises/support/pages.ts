@@ -19,6 +19,7 @@ const CHAPTERS: Readonly<Record<string, string>> = {
 }
 
 const MARKS = { passed: '✔', started: '▸', 'gave-up': '○' } as const
+const STATUSES = { passed: '', started: '  begun', 'gave-up': '  solution seen' } as const
 
 /** All exercises by chapter, with the learner's progress. */
 export function formatList(entries: readonly Entry[], { standings }: Progress): string[] {
@@ -30,14 +31,7 @@ export function formatList(entries: readonly Entry[], { standings }: Progress): 
       lines.push('', `  chapter ${chapter} · ${CHAPTERS[chapter] ?? ''}`)
     }
     const standing = standings.get(id)
-    const status =
-      standing === undefined
-        ? ''
-        : standing.state === 'gave-up'
-          ? '  solution seen'
-          : standing.state === 'started'
-            ? '  begun'
-            : ''
+    const status = standing === undefined ? '' : STATUSES[standing.state]
     const hints = standing === undefined || standing.hints === 0 ? '' : `  hints: ${standing.hints}`
     lines.push(
       `  ${standing === undefined ? ' ' : MARKS[standing.state]} ${id}  ${title.padEnd(44)} ` +

@@ -7,6 +7,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { ascending } from '../../src/kernel/index.ts'
 import { root } from './catalogue.ts'
 
 /** The progress of one exercise. */
@@ -43,7 +44,7 @@ export function parseProgress(text: string): Progress {
 /** Writes a progress file: the lines that are not understood first, then the exercises in order. */
 export function formatProgress({ standings, others }: Progress): string {
   const lines = [...standings]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .sort(([a], [b]) => ascending(a, b))
     .map(
       ([id, { state, day, hints }]) => `${id} ${state} ${day}${hints > 0 ? ` hints ${hints}` : ''}`,
     )
@@ -71,6 +72,7 @@ export function recordProgress(
     day,
     hints: Math.max(former?.hints ?? 0, change.hints ?? 0),
   })
+
   mkdirSync(join(root, 'my'), { recursive: true })
   writeFileSync(`${FILE}.tmp`, formatProgress({ standings: next, others }))
   renameSync(`${FILE}.tmp`, FILE)

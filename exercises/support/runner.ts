@@ -113,6 +113,7 @@ function follow(
   let silence = { since: worked(), polls: 0 }
   let place: Place | null = null
   let stopAsking: (() => void) | undefined
+
   return new Promise((resolve) => {
     const end = (isStopped: boolean, value?: unknown): void => {
       clearInterval(timer)
@@ -120,11 +121,13 @@ function follow(
       worker.off('message', onReport).off('error', onError).off('exit', onExit)
       resolve({ results, broken, isStopped, value })
     }
+
     const stop = (text: string): void => {
       if (running === '') broken = { message: `${text} while it was loaded`, line: null }
       else results.push({ name: running, outcome: { kind: 'endless', text, frames: [], ...place } })
       end(true)
     }
+
     // Only processor time counts, so that a busy machine does not fail a correct solution.
     // Loading modules gets a longer timeout.
     const poll = (): void => {
@@ -137,6 +140,7 @@ function follow(
         stopAsking = askForPlace(worker)
       }
     }
+
     const onError = (error: Error) => stop(`stopped: ${error.message}`)
     const onExit = () => stop('stopped: the code has ended its thread')
     const onReport = (report: Report): void => {
@@ -144,6 +148,7 @@ function follow(
       stopAsking = undefined
       place = report.kind === 'located' ? report.place : null
       if (report.kind === 'located') return
+
       silence = { since: worked(), polls: 0 }
       if (report.kind === 'done') end(false, report.value)
       if (report.kind === 'begun') running = report.name
@@ -154,6 +159,7 @@ function follow(
       }
       if (report.kind === 'broken') broken = { message: report.message, line: report.line }
     }
+
     const interval = Math.min(POLL_INTERVAL, timeout / 2)
     const timer = setInterval(poll, interval)
     worker.on('message', onReport).on('error', onError).on('exit', onExit)

@@ -23,6 +23,7 @@ export function typeErrors(...files: string[]): (Objection & { readonly file: st
     { ...config.compilerOptions, ...LENIENT, typeRoots: ['node_modules/@types'] },
     root,
   )
+
   const host = ts.createCompilerHost(options)
   const parse = host.getSourceFile
   host.getSourceFile = (name, ...rest) => {
@@ -32,6 +33,7 @@ export function typeErrors(...files: string[]): (Objection & { readonly file: st
     if (source !== undefined) parsed.set(name, source)
     return source
   }
+
   const paths = files.map((file) => resolve(file))
   const program = ts.createProgram(paths, options, host)
   return files.flatMap((file, i) => {

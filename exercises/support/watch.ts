@@ -38,6 +38,7 @@ export async function watchSaves(watched: Watched): Promise<never> {
     next ??= prepare()
     const runner = await next
     if (round < rounds) return
+
     current = runner
     if (round > 1) clear()
     try {
@@ -46,6 +47,7 @@ export async function watchSaves(watched: Watched): Promise<never> {
     } catch (error) {
       if (!(error instanceof Interrupted)) throw error
     }
+
     void runner.close()
     next = prepare()
   }

@@ -113,7 +113,9 @@ function sayWhatNext(
     writeFileSync(join(root, WHOLE_RUN), `${replayed.wholeRun.join('\n')}\n`)
     say([`    whole run ${WHOLE_RUN}`])
   }
-  const whose = folder === undefined ? (reference ? ' --reference' : '') : ` --folder "${folder}"`
+  let whose = ''
+  if (folder !== undefined) whose = ` --folder "${folder}"`
+  else if (reference) whose = ' --reference'
   const run = `${stage.number}${whose} --only "${check}" --seed ${seed}`
   say([
     `    again     npm run learn -- build check ${run}`,

@@ -31,6 +31,7 @@ export function addBuildCommand(learn: Command, openLab: OpenLab): void {
     .usage('[stage | command]')
     .argument('[stage]', 'begin this stage, and grade it at every save', parseStage)
     .action((stage?: Stage) => (stage === undefined ? list() : work(stage)))
+
   const demandProgram = ({ reference, folder }: CheckOptions) => {
     if (reference || folder !== undefined || hasBegun()) return
     build.error(`error: ${MY_FOLDER}/main.ts does not exist. Begin with: npm run learn -- build 1`)
@@ -47,6 +48,7 @@ export function addBuildCommand(learn: Command, openLab: OpenLab): void {
       .option('--reference', 'grade the reference solution of the stage')
       .option('--folder <folder>', 'grade the program in this folder, such as one handed in')
       .hook('preAction', (command) => demandProgram(command.opts()))
+
   grading('check', 'grade once; the exit code is 0 if the stage is passed').action(
     async (stage: Stage, options: CheckOptions) => {
       // In a debug terminal, the student expects breakpoints to work with this command too.
@@ -62,6 +64,7 @@ export function addBuildCommand(learn: Command, openLab: OpenLab): void {
   grading('debug', 'grade, and then play the run that failed, or the first, in a debugger').action(
     debug,
   )
+
   build
     .command('start')
     .description('run your program as real processes: one until stage 4, and then three')
@@ -81,11 +84,13 @@ export function addBuildCommand(learn: Command, openLab: OpenLab): void {
       const usual = options.reference ? parseStage('7') : lastPassed()
       await start(stage ?? usual, options, (message) => build.error(`error: ${message}`))
     })
+
   build
     .command('hint')
     .description('a question; asked again, a pointer; then a sketch')
     .argument('<stage>', 'its number', parseStage)
     .action((stage: Stage) => say(hint(stage)))
+
   build
     .command('take')
     .description('continue from the reference solution of a stage; your files are kept beside it')
@@ -135,6 +140,7 @@ async function work(stage: Stage): Promise<void> {
   if (isNew) await install('exercises/build/starter')
   else (await import('../../support/workspace.ts')).createFolder(MY_FOLDER)
   recordProgress(stage.id, { state: 'started' })
+
   const skip = `  to start here    npm run learn -- build take ${stage.number - 1}`
   const task = [
     `Stage ${stage.number} · ${stage.title} (about ${stage.hours} h)`,
@@ -145,6 +151,7 @@ async function work(stage: Stage): Promise<void> {
     `  you write in     ${MY_FOLDER}/`,
     ...(isNew && stage.number > 1 ? [skip] : []),
   ]
+
   const { watchStage } = await import('./check.ts')
   if (process.stdin.isTTY) return watchStage(stage, task, () => hint(stage))
   say([...task, ''])
@@ -178,25 +185,30 @@ async function start(
   if (stage.number < 8 && (mine !== undefined || java)) {
     fail("--mine and --java need stage 8, in which your server speaks ZooKeeper's own protocol")
   }
+
   const { missingForJava } = await import('../../../src/cli/java-server.ts')
   const missing = java ? missingForJava().join(' and ') : ''
   if (missing !== '') {
     fail(`--java: ${missing} cannot be found. On Debian or Ubuntu: sudo apt install zookeeper`)
   }
+
   const { prepareCluster } = await import('./start.ts')
   const { bundleProgram, LoadError } = await import('../runtime/bundle.ts')
   const { runInteractively } = await import('../../../src/cli/interactive.ts')
   const { FolderInUse } = await import('../../../src/node/index.ts')
+
   const source = reference ? stage.reference : MY_FOLDER
   const program = join(root, source)
   try {
     await bundleProgram(program)
+
     const own = stage.number < 8 ? undefined : [mine ?? 3]
     // Each kind of ensemble has its own data, because the servers' files differ.
     const kind = [stage.number, ...(own ?? []), java && 'java', reference && 'reference']
     const folder = join(data, `build-${kind.filter(Boolean).join('-')}`)
     const options = { stage: stage.number, program, own, java, folder, fresh, port }
     const cluster = await prepareCluster(options)
+
     const notes = [`${own === undefined ? 'every server' : `server ${own}`} runs ${source}`]
     await runInteractively(cluster, { notes, hasPage: false })
   } catch (error) {

@@ -33,8 +33,10 @@ export async function debugRun(
     ])
     open(INSPECTOR_PORT, '127.0.0.1', true)
   }
+
   const subject = subjectOf(compile(await bundleProgram(folder, true)), stage)
   await sleep(BINDING_TIME)
+
   say(['', `  Playing "${name}" with seed ${seed}. Simulated time stops at a breakpoint.`, ''])
   const recorder = new Recorder()
   // At a breakpoint, the last line of the diagram shows what has led there.
@@ -42,6 +44,7 @@ export async function debugRun(
     if (recorder.lines.length === 1) console.log(formatHeading(recorder.servers))
     console.log(formatLine(line, recorder.servers))
   }
+
   const breach = selectChecks(stage, { only: name })[0]?.replay(subject, seed, recorder, small)
   const seen = (subject.run.runaway ?? breach)?.seen
   say(['', ...(seen?.map((line) => `  ✗ ${line}`) ?? ['  ✔ this run passes'])])

@@ -32,6 +32,7 @@ export async function gradeStages(
   const stages = allStages()
   const grades = stages.map((stage) => gradeOf(stage, null, []))
   if (!existsSync(join(folder, 'main.ts'))) return grades
+
   try {
     const run = runnerOf(await Submission.load(folder, 1, runner))
     const last = limit ?? (await stageReached(run, 1))
@@ -44,7 +45,9 @@ export async function gradeStages(
         if (grade.kept >= grades[i]!.kept) grades[i] = { ...grade, ranAtStage: at }
       }
     }
+
     for (let at = last; lacksPoints(at); at--) await gradeAt(at)
+
     // A student may be ahead of the class.
     const reached = limit !== undefined && lacksPoints(last) ? await stageReached(run, last) : last
     for (let at = reached; at > last && lacksPoints(last); at--) await gradeAt(at)
@@ -70,6 +73,7 @@ function pointsOf({ number }: Stage, results: Results): CheckGrade[] {
       const result = own.find((each) => each.name === name)
       return result ?? { name, status: isWaived ? 'waived' : 'not run' }
     })
+
   if (number === 1) return points
   if (!own.some(isPassed)) return [...points, { name: EARLIER, status: 'not run' }]
   const failed = results.find((result) => result.stage < number && !isPassed(result))

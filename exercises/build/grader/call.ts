@@ -1,5 +1,5 @@
 /** The requests that a scene's clients send, and what the scene expects of the replies. */
-import { fromUtf8, type Millis, utf8 } from '../../../src/kernel/index.ts'
+import { ascending, fromUtf8, type Millis, utf8 } from '../../../src/kernel/index.ts'
 import type { ClientRequest, Operation } from '../../../src/simulator/index.ts'
 import { CreateMode, keeperErrorName, type Stat } from '../../../src/wire/index.ts'
 
@@ -133,7 +133,7 @@ export class Call {
   }
 
   hasChildren(...expected: string[]): this {
-    const names = (this.ok().wait().answer.children ?? []).toSorted((a, b) => (a < b ? -1 : 1))
+    const names = (this.ok().wait().answer.children ?? []).toSorted(ascending)
     this.scene.expect(`the names in ${this.title}`, names, expected)
     return this
   }

@@ -3,7 +3,7 @@
  * reconnects, and it drops events for which it has no watch. This sends only what the script says.
  */
 import { bytesWritten, JuteError, JuteReader, type JuteWriter } from '../../../src/jute/index.ts'
-import { copyBytes, type Millis } from '../../../src/kernel/index.ts'
+import { ascending, copyBytes, type Millis } from '../../../src/kernel/index.ts'
 import { framed } from '../../../src/peer/frames.ts'
 import { generatePassword } from '../../../src/sessions/index.ts'
 import type {
@@ -66,6 +66,7 @@ export class ClientHost {
       socket.input.push(event.bytes)
       socket.onData()
     }
+
     const { effects } = this
     this.effects = []
     return effects
@@ -110,9 +111,11 @@ export class Connection extends Sender {
     this.host = host
     // An xid identifies a request within its session, so a later connection must not repeat one.
     this.lastXid = session === 0n ? 0 : 100 * Math.ceil(host.ensemble.world.now)
+
     this.socket = host.open(address)
     this.socket.onData = () => this.onData()
     this.socket.onClosed = () => this.loseReplies()
+
     const title = `${this.name}'s ${session === 0n ? 'createSession' : 'resumeSession'}`
     const passwd = session === 0n ? new Uint8Array(16) : generatePassword(session)
     const request = { protocolVersion: 0, lastZxidSeen, timeOut: timeout, sessionId: session }
@@ -133,7 +136,7 @@ export class Connection extends Sender {
   takeEvents(): string[] {
     const { events } = this
     this.events = []
-    return events.sort((a, b) => (a < b ? -1 : 1))
+    return events.sort(ascending)
   }
 
   /** Closes the connection, and not the session. */
@@ -203,22 +206,26 @@ export class Connection extends Sender {
       const outcome = error === 0 ? 'ok' : 'failed'
       this.pending.shift()!.reply = { outcome, error, zxid, place, answer }
     }
+
     if (next?.opcode === OpCode.createSession) {
       const { sessionId, timeOut } = wire.ConnectResponse.read(reader)
       if (timeOut > 0) this.session = sessionId
       return settle(timeOut > 0 ? 0 : wire.KeeperErrorCode.SESSIONEXPIRED, 0n)
     }
+
     const { xid, zxid, err } = wire.ReplyHeader.read(reader)
     if (xid === wire.XID_NOTIFICATION) {
       const { type, path } = wire.WatcherEvent.read(reader)
       return void this.events.push(`${EVENT_NAMES.get(type)} ${path}`)
     }
+
     if (next?.xid !== xid) {
       const due = next === undefined ? 'no reply is due' : `the reply to ${next.title} is due`
       throw new JuteError(
         `it replies to ${xid === wire.XID_PING ? 'a ping' : `xid ${xid}`}, but ${due}`,
       )
     }
+
     if (zxid > this.lastZxidSeen) this.lastZxidSeen = zxid
     settle(err, zxid, err === 0 ? readAnswer(reader, next.opcode) : {})
   }

@@ -135,8 +135,9 @@ export function withKitNames(text: string): string {
 }
 
 export function formatTxn(txn: Txn): string {
-  const detail = 'path' in txn ? ` ${txn.path}` : txn.kind === 'error' ? ` ${txn.error}` : ''
-  return `${formatId(txn.zxid)} ${txn.kind}${detail}`
+  const title = `${formatId(txn.zxid)} ${txn.kind}`
+  if ('path' in txn) return `${title} ${txn.path}`
+  return txn.kind === 'error' ? `${title} ${txn.error}` : title
 }
 
 export function formatMessage({ kind, ...fields }: Message): string {

@@ -47,6 +47,7 @@ export class TimelineRecorder extends Recorder {
     super.attach(ensemble)
     for (const server of this.servers) this.changed.add(server)
     this.takeSnapshots()
+
     // Scenes and random faults both cut links here, with the victims' names resolved.
     const { world } = ensemble
     const { network } = world
@@ -60,6 +61,7 @@ export class TimelineRecorder extends Recorder {
         original(from, to)
       }
     }
+
     const heal = network.heal.bind(network)
     network.heal = () => {
       this.faults.push({ at: world.now, do: 'heal' })
@@ -101,6 +103,7 @@ export class TimelineRecorder extends Recorder {
     const { host, fact } = observed
     this.logs.observe(observed)
     this.changed.add(host)
+
     if (fact.kind === 'appended') {
       this.contents.set(fact.zxid, Buffer.from(fact.bytes).toString('hex'))
     }
@@ -108,12 +111,14 @@ export class TimelineRecorder extends Recorder {
       const field = fact.file === 'acceptedEpoch' ? 'accepted' : 'current'
       this.epochs.set(host, { ...this.epochsOf(host), [field]: Number(fact.epoch) })
     }
+
     const isServing = this.ensemble.member(host)?.serving != null
     if (isServing && (fact.kind === 'applied' || fact.kind === 'serving')) {
       const zxids = fact.kind === 'applied' ? [fact.zxid] : this.logs.of(host).zxids
       for (const zxid of zxids) if (zxid <= fact.zxid) this.committed.add(zxid)
       for (const server of this.servers) this.changed.add(server)
     }
+
     if (fact.kind === 'started' || fact.kind === 'ended') this.takeSnapshots()
   }
 
@@ -126,12 +131,13 @@ export class TimelineRecorder extends Recorder {
     const { world } = this.ensemble
     for (const host of this.changed) {
       const role = this.ensemble.member(host)?.serving?.role as keyof typeof ROLES | undefined
+      const roleIfUp = role === undefined ? 'looking' : ROLES[role]
       const summary = this.logs.summaryOf(host)
       const applied = summary.log.findLast((zxid) => this.committed.has(zxid)) ?? 0n
       this.snapshots.push({
         at: world.now,
         host,
-        role: world.isUp(host) ? (role === undefined ? 'looking' : ROLES[role]) : 'down',
+        role: world.isUp(host) ? roleIfUp : 'down',
         phase: '',
         serving: role !== undefined,
         epochs: this.epochsOf(host),
@@ -154,7 +160,8 @@ function withoutRepeats(packets: readonly Packet[], servers: readonly string[]):
     if (name === 'INITIAL') return false
     if (!servers.includes(from) || !servers.includes(to)) return !isPing(name)
     const key = `${from} ${to} ${isPing(name)}`
-    const [before, now] = [last.get(key), `${text} ${arrived === null}`]
+    const before = last.get(key)
+    const now = `${text} ${arrived === null}`
     last.set(key, now)
     return now !== before
   })
@@ -174,12 +181,14 @@ class KitConversation implements Listener {
       if (isBetweenServers) this.peers.set(`${from} ${connection}`, to)
       else this.peers.delete(`${from} ${connection}`)
     }
+
     if (event.kind === 'accepted') note(event.connection, hostAt(event.remoteAddress))
     const messages = this.clients.observe(step).filter(({ port }) => port === 'client')
     for (const effect of step.effects as readonly HostEffect[]) {
       if (effect.kind === 'connect') note(effect.connection, hostAt(effect.host))
       const to = effect.kind === 'send' && this.peers.get(`${from} ${effect.connection}`)
       if (!to) continue
+
       // Each effect holds one frame of `PlainTransport`, after the frame's length.
       const [, message] = deserialize(effect.bytes.subarray(4)) as [number, Message]
       const fields = Object.entries(message).map(([name, value]) => [name, formatValue(value)])

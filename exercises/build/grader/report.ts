@@ -72,12 +72,15 @@ function excerpt(all: readonly Line[], { seen, about }: Breach): Line[] {
   const early = all.filter(({ at }) => at <= end)
   const pings = new Set(early.filter(({ kind }) => kind === 'ping').slice(-PING_LINES))
   const lines = early.filter((line) => line.kind !== 'ping' || pings.has(line))
+
   const escaped = names.map((name) => name.replaceAll(/\W/g, '\\$&'))
   const named = new RegExp(`(?:${escaped.join('|')})(?![\\w-])`)
+
   const chosen = new Set(lines.slice(-LAST_LINES))
   const choose = (candidates: readonly Line[], limit: number) => {
     for (const line of candidates.toReversed()) if (chosen.size < limit) chosen.add(line)
   }
+
   choose(
     lines.filter(({ kind }) => kind === 'fault' || kind === 'role'),
     LAST_LINES + 16,
@@ -87,6 +90,7 @@ function excerpt(all: readonly Line[], { seen, about }: Breach): Line[] {
     (names.length > 0 && named.test(text)) || clients.some((one) => one === from || one === to)
   choose(lines.filter(isNamed), EXCERPT_LINES)
   choose(lines, EXCERPT_LINES)
+
   return lines.filter((line) => chosen.has(line))
 }
 
@@ -121,14 +125,17 @@ export function formatLine(
   const cells = [...lanesOf(servers)]
   if (from === null) cells.fill('═')
   else {
-    const [start, end] = [columnOf(from), columnOf(to ?? from)]
+    const start = columnOf(from)
+    const end = columnOf(to ?? from)
     cells.fill('─', Math.min(start, end) + 1, Math.max(start, end))
     if (start !== end) cells[end + (start < end ? -1 : 1)] = start < end ? '▶' : '◀'
     cells[start] = '●'
   }
+
   const client = [from, to].find((host) => host !== null && !servers.includes(host))
-  const speaker = to === null && from !== null ? `${from} ` : ''
-  const label = client === undefined ? speaker : client === from ? `${client}: ` : `to ${client}: `
+  let label = ''
+  if (client !== undefined) label = client === from ? `${client}: ` : `to ${client}: `
+  else if (to === null && from !== null) label = `${from} `
   const count = repeats < (kind === 'ping' ? 1 : MANY_REPEATS) ? '' : `${repeats + 1} times: `
   const time = (at / 1000).toFixed(4).padStart(11)
   return `${time}  ${cells.join('')}  ${label}${count}${text}`.trimEnd()
@@ -143,11 +150,13 @@ function formatDisks(disks: ReadonlyMap<string, Contents>): string[] {
   const logs = [...disks.values()].map(({ log }) => log)
   const longest = logs.reduce((a, b) => (b.length > a.length ? b : a), [])
   if (longest.length === 0) return []
+
   const identity = (txn: Txn) => `${formatTxn(txn)} ${txn.session} ${txn.xid}`
   const areComparable = [...disks.values()].every(({ snapshot }) => snapshot.zxid === 0n)
   const fork = longest.findIndex(
     (txn, i) => areComparable && logs.some((log) => log[i] && identity(log[i]) !== identity(txn)),
   )
+
   const lines = [...disks].flatMap(([server, { log, snapshot, acceptedEpoch, currentEpoch }]) => {
     const from = Math.max(0, fork === -1 ? log.length - LOG_LINES : Math.min(fork, log.length) - 1)
     const txns = log.slice(from, from + LOG_LINES).map(formatTxn)
@@ -157,7 +166,9 @@ function formatDisks(disks: ReadonlyMap<string, Contents>): string[] {
       ...(acceptedEpoch === 0 ? [] : [`acceptedEpoch ${acceptedEpoch}`]),
       ...(acceptedEpoch + currentEpoch === 0 ? [] : [`currentEpoch ${currentEpoch}`]),
     ]
-    const [before, after] = [from > 0 ? ['…'] : [], from + LOG_LINES < log.length ? ['…'] : []]
+
+    const before = from > 0 ? ['…'] : []
+    const after = from + LOG_LINES < log.length ? ['…'] : []
     const entries = [...before, ...txns, ...after].map((entry) => entry.padEnd(ENTRY_WIDTH))
     const isWide = entries.some(({ length }) => length > ENTRY_WIDTH)
     const rows = isWide ? entries.map((entry) => [entry]) : [entries.slice(0, 3), entries.slice(3)]

@@ -63,6 +63,7 @@ export function playScene(
 ): Breach | null {
   const { servers = defaultServerCount(subject.stage) } = options
   const checkers = checkersOf(subject.stage, servers).filter((checker) => 'violation' in checker)
+
   let failure: Breach | null = null
   try {
     const played = new Scene(subject, seed, options, recorder, checkers)
@@ -74,6 +75,7 @@ export function playScene(
   } finally {
     recorder?.stop()
   }
+
   // A written script explains a failure best. In a random run, a checker is nearer to the cause.
   const verdict = checkers.find(({ violation }) => violation)?.violation
   if (!verdict || (failure !== null && !options.isRandom)) return failure
@@ -133,6 +135,7 @@ export class Scene {
     this.servers = this.ensemble.members.map(({ name }) => name)
     this.stage = subject.stage
     this.recorder = recorder
+
     watch(this.ensemble, checkers)
     this.ensemble.listeners.push(({ host, fact }) => {
       const to = fact.kind === 'elected' ? `s${fact.leader}` : host
@@ -141,6 +144,7 @@ export class Scene {
       if (fact.kind === 'ended') this.disks.delete(host)
     })
     recorder?.attach(this.ensemble)
+
     this.ensemble.start()
     this.setUp(() => {
       this.pass(100)
@@ -173,7 +177,8 @@ export class Scene {
 
   /** Fails unless the two values are equal. `what` names the value. */
   expect(what: string, seen: unknown, expected: unknown): void {
-    const [seenText, expectedText] = [formatValue(seen), formatValue(expected)]
+    const seenText = formatValue(seen)
+    const expectedText = formatValue(expected)
     if (seenText !== expectedText) this.fail(`${what}: ${seenText}, expected ${expectedText}`)
   }
 

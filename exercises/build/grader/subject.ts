@@ -45,6 +45,7 @@ export function subjectOf(
         if (isReal(id)) recorder?.real.add(`s${id}`)
       }
       if (isReal(settings.myid)) return createPeer(settings)
+
       const name = `s${settings.myid}`
       const traced = recorder?.tracerOf(name)
       const traffic = new Traffic()
@@ -59,6 +60,7 @@ export function subjectOf(
         note: (text) => traced?.note(text),
         log: (text) => traced?.log(text),
       }
+
       const machine = new KitMachine(settings, program, { stage, tracer })
       const step = machine.step.bind(machine)
       let steps = 0

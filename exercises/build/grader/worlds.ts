@@ -95,6 +95,7 @@ function record(
 ): Breach | null {
   const checkers = checkersOf(subject.stage, options.servers)
   let first: string | undefined
+
   const onOpen = (ensemble: Ensemble) => {
     const { world } = ensemble
     const stopIfBroken = () => {
@@ -103,6 +104,7 @@ function record(
         : checkers.find(({ violation }) => violation)?.name
       if (first !== undefined) recorder.stop()
     }
+
     recorder.attach(ensemble)
     // The world notes an exception only after it has reported the end of the process.
     ensemble.listeners.push(() => first === undefined && world.plan(world.now, stopIfBroken))
@@ -112,6 +114,7 @@ function record(
     const ending = 'the faults end; when the clients are done, all servers lose power'
     world.plan(options.duration, () => recorder.narrate(ending))
   }
+
   const run = runEnsemble(options, subject.servers(seed, recorder), { faults, checkers, onOpen })
   recorder.stop()
   const verdict = violations(run).find(({ checker }) => checker === (first ?? checker))

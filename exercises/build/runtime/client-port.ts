@@ -49,6 +49,7 @@ export class ClientConnection implements Client {
     if (typeof zxid !== 'bigint') {
       throw new TypeError(`client.reply: the zxid must be a bigint such as 0n, but it is ${zxid}`)
     }
+
     const { error } = result
     if (request.op === 'createSession' || request.op === 'resumeSession') {
       // A connect response has one way to refuse: a timeout of 0, which means "expired".
@@ -56,6 +57,7 @@ export class ClientConnection implements Client {
       this.host.onReply(zxid)
       return this.sendConnectResponse(this.session, request.timeout)
     }
+
     const err = error === undefined ? 0 : wire.KeeperErrorCode[error]
     if (err === undefined) throw new TypeError(`client.reply: there is no error called ${error}`)
     const opcode = this.opcodes.get(request.xid)
@@ -187,11 +189,13 @@ function writeResult(
     if (value !== undefined) return value
     throw new TypeError(`client.reply: the result of ${request.op} needs the field ${field}`)
   }
+
   const { op } = request
   if (op === 'sync') writer.ustring(request.path)
   if (op === 'create') writer.ustring(need('path'))
   if (op === 'getData') writer.buffer(need('data'))
   if (op === 'getChildren') wire.GetChildrenResponse.write(writer, { children: need('children') })
+
   if (!['create', 'exists', 'getData', 'getChildren', 'setData'].includes(op)) return
   const stat = { ...need('stat'), aversion: 0 }
   for (const field of ['czxid', 'ctime', 'mzxid', 'mtime', 'pzxid', 'ephemeralOwner'] as const) {

@@ -123,7 +123,8 @@ export class Journal implements Disk {
   append(txn: Txn): void {
     const bytes = encodeTxn(txn)
     if (txn.zxid <= this.lastZxid) {
-      const [zxid, last] = [formatId(txn.zxid), formatId(this.lastZxid)]
+      const zxid = formatId(txn.zxid)
+      const last = formatId(this.lastZxid)
       throw new Error(`disk.append: zxid ${zxid} is not greater than the last one, ${last}`)
     }
     this.contents.log.push(txn)
@@ -133,7 +134,8 @@ export class Journal implements Disk {
 
   truncate(zxid: bigint): void {
     if (zxid < this.snapshot.zxid) {
-      const [wanted, limit] = [formatId(zxid), formatId(this.snapshot.zxid)]
+      const wanted = formatId(zxid)
+      const limit = formatId(this.snapshot.zxid)
       throw new Error(`disk.truncate: zxid ${wanted} is before the snapshot, ${limit}`)
     }
     if (zxid >= this.lastZxid) return

@@ -10,7 +10,8 @@ const COUNT = `if (++$iterations > ${MAX_ITERATIONS}) throw new Error('a loop do
 export function limitLoops(bundle: Bundle): Bundle {
   const { code } = bundle
   const rewrite = (node: ts.Node): string => {
-    let [text, position] = ['', node.pos]
+    let text = ''
+    let position = node.pos
     node.forEachChild((child) => {
       const isBody = ts.isIterationStatement(node, false) && child === node.statement
       text += code.slice(position, child.pos)

@@ -49,6 +49,7 @@ export function compile(bundle: Bundle): LoadedProgram {
   const opening = `(function (${parameters}) { 'use strict';`
   const script = `${opening}${bundle.code}\n})${bundle.isDebuggable ? mapComment(bundle) : ''}`
   const run = runInThisContext(script, { filename: resolve(BUNDLE_NAME) })
+
   const replaced = Object.entries(REPLACED).map(([name, advice]) => unavailable(name, advice))
   const framesOf = frameFinder(bundle)
   return {

@@ -78,6 +78,7 @@ export class KitMachine {
     this.servers = [...(settings.ensemble?.servers.keys() ?? [settings.myid])].map(Number)
     this.random = new Prng(settings.seed)
     this.lastSession = (settings.myid << 56n) | (BigInt(this.random.next()) << 24n)
+
     const host: TransportHost = {
       id: this.id,
       now: () => this.now.elapsed,
@@ -160,6 +161,7 @@ export class KitMachine {
       const message = `The journal ends with ${torn} damaged bytes, which are dropped.`
       this.emit({ kind: 'log', level: 'warn', message })
     }
+
     this.perform({ kind: 'resize', file: JOURNAL_FILE, size: contents.size })
     this.perform({ kind: 'sync', file: JOURNAL_FILE }, () => {
       const journal = new Journal(contents, {

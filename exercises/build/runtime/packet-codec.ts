@@ -47,7 +47,8 @@ const FIELDS: Readonly<Record<Packet['kind'], readonly string[]>> = {
 export function expectFields(message: Message, expected: readonly string[]): void {
   const names = Object.keys(message).filter((name) => name !== 'kind')
   if (names.length === expected.length && expected.every((name) => name in message)) return
-  const [seen, wanted] = [names, expected].map((list) => list.join(', ') || 'none')
+  const seen = names.join(', ') || 'none'
+  const wanted = expected.join(', ') || 'none'
   throw new TypeError(
     `the fields of ZooKeeper's ${message.kind} are: ${wanted}. Yours has: ${seen}`,
   )
@@ -91,12 +92,14 @@ export class PacketCodec implements LinkCodec {
         return [this.peer, message]
       }
     }
+
     const body = input.value((reader) => {
       const read = SnapshotBody.read(reader)
       if (reader.ustring() !== STREAM_SIGNATURE) throw new JuteError('a snapshot has no signature')
       return read
     })
     if (body === null) return null
+
     const packet: Packet = { kind: 'SNAP', snapshot: { zxid: this.snapshotZxid, ...body } }
     this.snapshotZxid = null
     return [this.peer, packet]

@@ -39,6 +39,7 @@ export class ZooKeeperTransport implements Transport {
     }
     expectFields(message, ['state', 'round', 'leader', 'epoch', 'zxid'])
     if (to === this.host.id) return
+
     const { state, round, leader, epoch, zxid } = message as Vote
     const numbers = {
       leader: BigInt(leader),
@@ -48,6 +49,7 @@ export class ZooKeeperTransport implements Transport {
     const config = formatConfiguration(this.ensemble)
     const bytes = framed(encodeNotification({ state, zxid, ...numbers, version: 2, config }))
     this.lastVotes.set(to, bytes)
+
     const socket = this.sockets.get(to)
     const lastDial = this.lastDials.get(to) ?? Number.NEGATIVE_INFINITY
     if (socket !== undefined && !socket.isClosed) socket.send(bytes)

@@ -56,11 +56,13 @@ function errorOf(
     return undefined
   const isMissing = outcome === 'failed' && error === KeeperErrorCode.NONODE
   if (outcome !== 'ok' && !isMissing) return undefined
+
   if (request.kind === 'getChildren2') {
     return isMissing
       ? undefined
       : childrenError(request.path, answer.children ?? [], tree.childrenAt(request.path, zxid))
   }
+
   const state = tree.stateAt(request.path, zxid)
   if (isMissing) {
     return state === null
@@ -69,6 +71,7 @@ function errorOf(
   }
   if (request.path === '/') return undefined
   if (state === null) return `${request.path}, which was not there at ${formatId(zxid)}`
+
   const { czxid = 0n, mzxid = 0n, version = 0 } = answer.stat ?? {}
   if (czxid !== state.czxid || mzxid !== state.mzxid || version !== state.version) {
     return (
@@ -76,6 +79,7 @@ function errorOf(
       `where version ${state.version} of ${formatId(state.mzxid)} is due`
     )
   }
+
   const { data } = answer
   const isSame =
     data === undefined ||

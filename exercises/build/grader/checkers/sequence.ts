@@ -4,6 +4,7 @@
  * Source: `PrepRequestProcessor` (the parent's cversion, and `checkAndIncVersion`).
  */
 
+import { ascending } from '../../../../src/kernel/index.ts'
 import {
   type Checker,
   type FinishedRun,
@@ -23,9 +24,11 @@ export class Sequence implements Checker {
     if (taken !== undefined) {
       return violated(this.name, 'A sequential znode got a name that was taken.', [taken])
     }
+
     const given = inOrder(sequential)
     for (let i = 1; i < given.length; i++) {
-      const [a, b] = [given[i - 1]!, given[i]!]
+      const a = given[i - 1]!
+      const b = given[i]!
       if (numberOf(a) >= numberOf(b)) {
         return violated(this.name, 'A later sequential znode did not get the higher number.', [
           a,
@@ -33,6 +36,7 @@ export class Sequence implements Checker {
         ])
       }
     }
+
     const written = new Map<string, Operation>()
     for (const write of inOrder(
       history.operations.filter(({ request }) => request.kind === 'setData'),
@@ -48,6 +52,7 @@ export class Sequence implements Checker {
       }
       written.set(key, write)
     }
+
     return holds(
       this.name,
       `${given.length} sequential names were given in order, and versions only went up.`,
@@ -67,7 +72,7 @@ function isSequential({ request }: Operation): boolean {
 function inOrder(operations: readonly Operation[]): Operation[] {
   return operations
     .filter(({ outcome }) => outcome === 'ok')
-    .sort((a, b) => (a.zxid < b.zxid ? -1 : 1))
+    .sort((a, b) => ascending(a.zxid, b.zxid))
 }
 
 function numberOf({ answer }: Operation): number {

@@ -25,7 +25,8 @@ export class WriteReplies extends WriteOrder {
 
   /** Checks the replies against a model of a single znode. */
   private judgeResults(history: History): Verdict {
-    let [count, undecided] = [0, 0]
+    let count = 0
+    let undecided = 0
     for (const [path, { answered, unanswered }] of writesByPath(history)) {
       answered.sort(byOrder)
       count += answered.length

@@ -43,6 +43,7 @@ export function explain(
     if (endedAt < lastAsked) return 'unexplained'
     lastAsked = Math.max(lastAsked, invokedAt)
   }
+
   const groups = groupsOf(answered, unanswered)
   const seen = new Set<string>()
   const open: { readonly next: number; readonly znode: Znode; readonly used: readonly number[] }[] =
@@ -53,6 +54,7 @@ export function explain(
     seen.add(key)
     open.push({ next, znode, used })
   }
+
   visit(
     0,
     null,
@@ -63,12 +65,14 @@ export function explain(
     const operation = answered[next]
     if (operation === undefined) return 'explained'
     if (seen.size > BUDGET) return 'unknown'
+
     for (const [i, group] of groups.entries()) {
       const candidate = group[used[i]!]
       if (candidate === undefined || candidate.notBefore > next) continue
       const after = write(candidate.request, znode)
       if (after.error === 0) visit(next, after.znode, used.with(i, used[i]! + 1))
     }
+
     const after = write(operation.request, znode)
     if (isAnswer(operation, after)) visit(next + 1, after.znode, used)
   }

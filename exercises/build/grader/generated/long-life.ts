@@ -204,6 +204,7 @@ class Life {
     const clients = this.clients.filter(({ connection }) => servers.includes(connection.server))
     this.failed.push(...servers)
     s.partition(...servers)
+
     if (this.isWriting && this.clients.length === 0) s.connect('early', servers[0]!)
     for (const { connection, canWrite } of this.isWriting ? clients : []) {
       if (!canWrite) continue
@@ -212,6 +213,7 @@ class Life {
       connection.create(path)
     }
     s.pass(20)
+
     for (const { connection } of clients) connection.disconnect()
     if (failure === 'kill' || failure === 'reset') {
       for (const server of servers) loseMessagesOf(s, server)
@@ -252,6 +254,7 @@ class Life {
     const since = leader === undefined ? Infinity : s.member(leader).serving!.since
     const mayConnect =
       s.world.now >= Math.max(this.absentUntil, since + (this.isQuiet ? ABSENCE : 0))
+
     for (const client of this.clients) {
       const { connection, home } = client
       const isHomeReady = usable.includes(home)
@@ -261,6 +264,7 @@ class Life {
       }
       client.keepAlive()
     }
+
     if (this.isWriting) this.write()
   }
 

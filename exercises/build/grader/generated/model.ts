@@ -155,11 +155,13 @@ class Comparison {
     const pairs = batch.map(({ client }) => this.pairOf(client))
     const isRace = new Set(pairs).size > 1
     if (!changesTree(batch[0]!)) this.catchUp(pairs[0]!.own)
+
     const sent = batch.map((step, i) => {
       this.scene.pass(step.gap ?? 0)
       return { step, pair: pairs[i]!, call: pairs[i]!.own.send(step) }
     })
     if (isRace) sent.sort((a, b) => Number(a.call.zxid - b.call.zxid))
+
     for (const { step, pair, call } of sent) {
       const title = `${step.client}'s ${step.kind} ${step.path}`
       const expected = pair.model.send(step)
@@ -168,6 +170,7 @@ class Comparison {
       this.upToDate.add(pair.own.server)
       this.compareAnswers(title, call, expected, step.path === '/')
     }
+
     if (!isRace) this.compareEvents(pairs[0]!)
   }
 
@@ -187,11 +190,13 @@ class Comparison {
 
   /** The model's root has the child `zookeeper`, and so another Stat. */
   private compareAnswers(title: string, call: Call, model: Call, isRoot: boolean): void {
-    const [seen, expected] = [call.answer, model.answer]
+    const seen = call.answer
+    const expected = model.answer
     this.scene.expect(`the path in the reply to ${title}`, seen.path, expected.path)
     const dataOf = ({ answer }: Call) => answer.data ?? new Uint8Array()
     if (!equalBytes(dataOf(call), dataOf(model))) {
-      const [got, wanted] = [call, model].map(dataOf).map(formatData)
+      const got = formatData(dataOf(call))
+      const wanted = formatData(dataOf(model))
       this.scene.fail(`the data of ${title}: ${got}, expected ${wanted}`)
     }
     const namesOf = ({ answer }: Call) => answer.children?.filter((name) => name !== 'zookeeper')

@@ -45,7 +45,8 @@ export function drawSteps(random: Prng, stage: number, canRestart: boolean): Ste
   const bytes = (length: number) => Uint8Array.from({ length }, () => random.below(256))
   const values = [bytes(0), bytes(3), bytes(1500), Uint8Array.of(0), utf8('\ufeffé\r\n'), utf8('x')]
 
-  let [client, path] = [CLIENTS[0]!, paths[0]!]
+  let client = CLIENTS[0]!
+  let path = paths[0]!
   const create = (where: string, isSequential = false): RequestStep => {
     const isEphemeral = stage >= 3 && where !== queue && chance(where === paths[0] ? 30 : 70)
     const kind = isEphemeral ? 'EPHEMERAL' : 'PERSISTENT'

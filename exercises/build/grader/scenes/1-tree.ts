@@ -99,12 +99,15 @@ export const TREE: readonly Check[] = [
       const created = ada.create('/a', 'abc')
       const czxid = created.zxid
       created.hasStat({ czxid, mzxid: czxid, pzxid: czxid, dataLength: 3, ephemeralOwner: 0n })
+
       const refused = ada.create('/a').gives('NODEEXISTS')
       s.expect('the zxid of the refused create', refused.zxid, czxid + 1n)
+
       s.pass(50)
       const set = ada.setData('/a', 'x')
       set.hasStat({ czxid, mzxid: czxid + 2n, dataLength: 1, ctime: created.stat.ctime })
       if (set.stat.mtime <= created.stat.mtime) s.fail('setData has not advanced mtime')
+
       const child = ada.create('/a/b').ok()
       ada.exists('/a').hasStat({ pzxid: child.zxid, mzxid: set.zxid, cversion: 1, numChildren: 1 })
       const pzxid = ada.delete('/a/b').ok().zxid
@@ -122,15 +125,14 @@ export const TREE: readonly Check[] = [
     },
     (s) => {
       const ada = s.client('ada')
-      const [before, , first, , second, , after] = [
-        ada.exists('/a'),
-        ada.create('/a', 'one'),
-        ada.getData('/a'),
-        ada.setData('/a', 'two', 0),
-        ada.getData('/a'),
-        ada.delete('/a', 1),
-        ada.exists('/a'),
-      ]
+      const before = ada.exists('/a')
+      ada.create('/a', 'one')
+      const first = ada.getData('/a')
+      ada.setData('/a', 'two', 0)
+      const second = ada.getData('/a')
+      ada.delete('/a', 1)
+      const after = ada.exists('/a')
+
       before.gives('NONODE')
       first.hasData('one')
       second.hasData('two')
@@ -195,12 +197,14 @@ export const TREE: readonly Check[] = [
         s.fail(`the ctime of /a is ${created.ctime}, but the time of day is ${wall}`)
       }
       s.expect('the mtime of a new znode', created.mtime, created.ctime)
+
       s.pass(50)
       const pzxid = ada.create('/a/b').ok().zxid
       ada.setData('/a/b', 'x').ok()
       ada.create('/a/b/c').ok()
       const parent = { ...created, pzxid, cversion: 1, numChildren: 1 }
       ada.getChildren('/a').hasStat(parent)
+
       const set = ada.setData('/a', '')
       const { mtime } = set.stat
       set.hasStat({ ...parent, mzxid: set.zxid, mtime, version: 1, dataLength: 0 })
@@ -220,6 +224,7 @@ export const TREE: readonly Check[] = [
       ada.create('/a').ok()
       const { zxid } = ada.create('/a/b').ok()
       const { stat } = ada.exists('/a')
+
       const refused = [
         ada.delete('/a', 7).gives('BADVERSION'),
         ada.delete('/a', 0).gives('NOTEMPTY'),
@@ -231,6 +236,7 @@ export const TREE: readonly Check[] = [
       for (const [i, call] of refused.entries()) {
         s.expect(`the zxid of refused write number ${i + 1}`, call.zxid, zxid + BigInt(i + 1))
       }
+
       const read = ada.exists('/a/x').gives('NONODE')
       s.expect('the zxid of a read that finds nothing', read.zxid, refused.at(-1)?.zxid)
       ada.exists('/a').hasStat(stat)

@@ -36,7 +36,8 @@ export const DISK: readonly Check[] = [
         'the server must not reply to the write, and must not show it to any reader.',
     },
     (s) => {
-      const [ada, ben] = [s.client('ada'), s.client('ben', s.leader)]
+      const ada = s.client('ada')
+      const ben = s.client('ben', s.leader)
       s.stallDisks(s.servers, 1000)
       const write = ada.create('/seat')
       s.never("ada's create was acknowledged while no disk had it", () => write.hasSucceeded, 300)
@@ -63,6 +64,7 @@ export const DISK: readonly Check[] = [
         next(ada).ok()
         ada.delete('/queue/n-0000000001').ok()
       })
+
       const ben = s.client('ben')
       const { stat } = ben.setData('/queue', 'x')
       const { zxid } = ada.create('/queue').gives('NODEEXISTS')
@@ -70,8 +72,10 @@ export const DISK: readonly Check[] = [
       if (!s.disk(s.leader).log.some((txn) => txn.zxid === zxid)) {
         s.fail(`the refused create has the zxid ${formatId(zxid)}, which is not in the log`)
       }
+
       s.cutPower(...s.servers, 'ben')
       restartAll(s)
+
       const cy = s.client('cy')
       cy.getChildren('/queue').hasChildren('n-0000000000').hasStat(stat)
       s.expect('the next name', next(cy).path, '/queue/n-0000000002')
@@ -86,7 +90,8 @@ export const DISK: readonly Check[] = [
         'to a refused write also waits until its transaction is committed.',
     },
     (s) => {
-      const [ada, ben] = [s.session('ada'), s.session('ben', s.leader)]
+      const ada = s.session('ada')
+      const ben = s.session('ben', s.leader)
       s.stallDisks(s.servers, 600)
       ada.create('/seat')
       s.pass(50)
@@ -104,7 +109,8 @@ export const DISK: readonly Check[] = [
         'a later sync.',
     },
     (s) => {
-      const [ada, ben] = [s.session('ada'), s.session('ben')]
+      const ada = s.session('ada')
+      const ben = s.session('ben')
       s.pass(50)
       s.stallDisks(s.servers, 300)
       ada.create('/first')
@@ -141,7 +147,8 @@ export const DISK: readonly Check[] = [
         "with the transaction's session and xid gets its result.",
     },
     (s) => {
-      const [first, ben] = [s.session('ada'), s.session('ben')]
+      const first = s.session('ada')
+      const ben = s.session('ben')
       s.stallDisks(s.servers, 300)
       first.create('/seat', 'Ada')
       s.pass(50)

@@ -13,7 +13,8 @@ export const SESSIONS: readonly Check[] = [
         'deletes its ephemeral znodes. It does so no earlier, and at most 3 s later.',
     },
     (s) => {
-      const [ada, ben] = [s.client('ada'), s.client('ben')]
+      const ada = s.client('ada')
+      const ben = s.client('ben')
       s.setUp(() => ada.create('/lock', '', 'EPHEMERAL').ok())
       s.narrate(`ada crashes; the timeout of its session is ${SESSION_TIMEOUT} ms`)
       s.world.crash('ada', 'kill')
@@ -32,7 +33,8 @@ export const SESSIONS: readonly Check[] = [
         'is deleted with that session. Its parent changes as with any delete.',
     },
     (s) => {
-      const [ada, ben] = [s.client('ada'), s.client('ben')]
+      const ada = s.client('ada')
+      const ben = s.client('ben')
       const ephemeralOwner = ada.sessions[0]?.sessionId ?? 0n
       s.setUp(() => ada.create('/group').ok())
       ada.create('/group/ada', '', 'EPHEMERAL').hasStat({ ephemeralOwner })
@@ -70,11 +72,13 @@ export const SESSIONS: readonly Check[] = [
         'a restart each gets a full timeout. If its client does not return, it expires.',
     },
     (s) => {
-      const [ada, cy] = [s.client('ada'), s.client('cy')]
+      const ada = s.client('ada')
+      const cy = s.client('cy')
       s.setUp(() => ada.create('/ada', '', 'EPHEMERAL').ok())
       s.setUp(() => cy.create('/cy', '', 'EPHEMERAL').ok())
       ada.moveTo(s.leader)
       ada.exists('/ada').ok()
+
       s.pass(500)
       s.cutPower(...s.servers, 'cy')
       restartAll(s)
@@ -84,6 +88,7 @@ export const SESSIONS: readonly Check[] = [
         10_000,
       )
       ada.exists('/ada').ok()
+
       s.pass(SESSION_TIMEOUT + 3000)
       ada.exists('/cy').gives('NONODE')
       ada.exists('/ada').ok()
@@ -116,10 +121,12 @@ export const SESSIONS: readonly Check[] = [
         'read, a write or a resumeSession.',
     },
     (s) => {
-      const [ada, ben] = [s.session('ada', undefined, SHORT), s.session('ben', undefined, 20_000)]
+      const ada = s.session('ada', undefined, SHORT)
+      const ben = s.session('ben', undefined, 20_000)
       s.setUp(() => ada.create('/ada', '', 'EPHEMERAL').ok())
       s.setUp(() => ben.create('/ben', '', 'EPHEMERAL').ok())
       s.narrate(`ada has a timeout of ${SHORT} ms, and ben of 20000 ms; neither sends pings`)
+
       s.pass(2500)
       ada.exists('/ada').ok()
       s.pass(2500)
@@ -129,6 +136,7 @@ export const SESSIONS: readonly Check[] = [
       again.opening.ok()
       s.pass(2500)
       again.exists('/ada').ok()
+
       s.until("ada's connection to be closed with its session", () => again.isClosed, SHORT + GRACE)
       ben.sync()
       ben.exists('/ben').ok()
@@ -144,7 +152,8 @@ export const SESSIONS: readonly Check[] = [
         'timeout with kit.now.',
     },
     (s) => {
-      const [ada, ben] = [s.client('ada'), s.session('ben', undefined, SHORT)]
+      const ada = s.client('ada')
+      const ben = s.session('ben', undefined, SHORT)
       s.setUp(() => ada.create('/ada', '', 'EPHEMERAL').ok())
       s.pass(300)
       s.stepClocks(1)
@@ -225,12 +234,15 @@ export const SESSIONS: readonly Check[] = [
         'the server has applied all earlier writes.',
     },
     (s) => {
-      const [ada, ben] = [s.session('ada'), s.session('ben', s.leader)]
+      const ada = s.session('ada')
+      const ben = s.session('ben', s.leader)
+
       s.stallDisks(s.servers, 400)
       ben.create('/first')
       s.pass(100)
       ada.sync()
       ada.exists('/first').ok()
+
       let again = ada
       for (const server of new Set([ada.server, s.leader])) {
         s.stallDisks(s.servers, 400)
@@ -255,7 +267,8 @@ export const SESSIONS: readonly Check[] = [
       own: ALL,
     },
     (s) => {
-      const [ada, ben] = [s.session('ada', undefined, SHORT), s.session('ben', undefined, SHORT)]
+      const ada = s.session('ada', undefined, SHORT)
+      const ben = s.session('ben', undefined, SHORT)
       s.stallDisks(s.servers, SHORT + 1200)
       ada.create('/ada', '', 'EPHEMERAL')
       s.pass(SHORT + 600)
@@ -276,7 +289,8 @@ export const SESSIONS: readonly Check[] = [
       own: ALL,
     },
     (s) => {
-      const [ada, ben] = [s.session('ada', undefined, SHORT), s.session('ben', s.leader)]
+      const ada = s.session('ada', undefined, SHORT)
+      const ben = s.session('ben', s.leader)
       s.setUp(() => ada.create('/lock', '', 'EPHEMERAL').ok())
       s.pass(SHORT - 500)
       s.stallDisks(s.servers, 1500)

@@ -19,7 +19,8 @@ export const WATCHES: readonly Check[] = [
         'change. Then the watch is gone.',
     },
     (s) => {
-      const [ada, ben] = [s.client('ada'), s.client('ben', s.leader)]
+      const ada = s.client('ada')
+      const ben = s.client('ben', s.leader)
       s.setUp(() => ada.create('/config').ok())
       ada.getData('/config', true).ok()
       ben.setData('/config', 'one').ok()
@@ -42,22 +43,26 @@ export const WATCHES: readonly Check[] = [
         'watch, and sends one event.',
     },
     (s) => {
-      const [ada, ben] = [s.session('ada'), s.session('ben', s.leader)]
+      const ada = s.session('ada')
+      const ben = s.session('ben', s.leader)
       const change = () => {
         ben.create('/a/child').ok()
         ben.setData('/a', 'x').ok()
         for (const path of ['/a/child', '/a']) ben.delete(path).ok()
         ben.create('/a').ok()
       }
+
       ada.exists('/a', true).gives('NONODE')
       ben.create('/a').ok()
       change()
       expectEvents(s, ada, 'NodeCreated /a')
+
       ada.exists('/a', true).ok()
       ada.getData('/a', true).ok()
       ada.getChildren('/a', true).ok()
       change()
       expectEvents(s, ada, 'NodeChildrenChanged /a', 'NodeDataChanged /a')
+
       ada.getData('/a', true).ok()
       ada.getChildren('/a', true).ok()
       ben.delete('/a').ok()
@@ -75,7 +80,8 @@ export const WATCHES: readonly Check[] = [
         'data of the children, and their own children.',
     },
     (s) => {
-      const [ada, ben] = [s.session('ada'), s.session('ben', s.leader)]
+      const ada = s.session('ada')
+      const ben = s.session('ben', s.leader)
       ada.exists('/a').gives('NONODE')
       ada.getData('/a', true).gives('NONODE')
       ada.getChildren('/a', true).gives('NONODE')
@@ -99,7 +105,9 @@ export const WATCHES: readonly Check[] = [
         'same session starts without watches.',
     },
     (s) => {
-      const [ada, ben, cy] = [s.session('ada'), s.session('ben'), s.session('cy')]
+      const ada = s.session('ada')
+      const ben = s.session('ben')
+      const cy = s.session('cy')
       s.setUp(() => ada.create('/a').ok())
       for (const client of [ada, ben, cy]) client.getData('/a', true).ok()
       const again = s.reconnect(cy)
@@ -118,12 +126,15 @@ export const WATCHES: readonly Check[] = [
         'change. An event shows a change, so it also waits for the disk.',
     },
     (s) => {
-      const [ada, ben] = [s.session('ada', s.leader), s.session('ben')]
+      const ada = s.session('ada', s.leader)
+      const ben = s.session('ben')
       s.setUp(() => ada.create('/a').ok())
+
       s.stallDisks(s.servers, 200)
       ada.setData('/a', 'one')
       ada.getData('/a', true).hasData('one')
       expectEvents(s, ada)
+
       s.stallDisks(s.servers, 500)
       const write = ben.setData('/a', 'two')
       s.never(
@@ -145,7 +156,8 @@ export const WATCHES: readonly Check[] = [
         'before the reply.',
     },
     (s) => {
-      const [ada, ben] = [s.session('ada'), s.session('ben', s.leader)]
+      const ada = s.session('ada')
+      const ben = s.session('ben', s.leader)
       const restore = (relativeZxid: bigint, data: string[], exist: string[], child: string[]) => {
         ada.sync()
         ada

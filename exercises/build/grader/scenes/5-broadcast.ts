@@ -53,7 +53,8 @@ export const BROADCAST: readonly Check[] = [
     },
     (s) => {
       for (const healthy of s.servers) {
-        const [ada, ben] = [s.session('ada', s.leader), s.session('ben', healthy)]
+        const ada = s.session('ada', s.leader)
+        const ben = s.session('ben', healthy)
         s.pass(100)
         s.stallDisks(allExcept(s, healthy), 300)
         ada.create(`/first-${healthy}`)
@@ -111,7 +112,8 @@ export const BROADCAST: readonly Check[] = [
       rule: 'A follower applies a transaction when the leader commits it, not when it arrives.',
     },
     (s) => {
-      const [ada, ben] = [s.client('ada', s.leader), s.client('ben')]
+      const ada = s.client('ada', s.leader)
+      const ben = s.client('ben')
       s.stallDisks(allExcept(s, ben.server), 1000)
       const call = ada.create('/seat')
       s.pass(300)
@@ -129,7 +131,8 @@ export const BROADCAST: readonly Check[] = [
         'write that was acknowledged before. A server that lags must make the client wait.',
     },
     (s) => {
-      const [ada, ben] = [s.client('ada', s.leader), s.client('ben')]
+      const ada = s.client('ada', s.leader)
+      const ben = s.client('ben')
       const lagging = ben.server
       s.delay(s.leader, lagging, 500)
       ada.create('/first').ok()
@@ -236,10 +239,12 @@ export const BROADCAST: readonly Check[] = [
     (s) => {
       const [joining, stalled] = s.followers as [string, string]
       const ada = s.session('ada', s.leader)
+
       s.kill(joining)
       s.stallDisks([stalled], 6000)
       const call = ada.create('/seat', 'Ada')
       s.pass(50)
+
       s.start(joining)
       s.until(
         `${s.leader} and ${joining} to commit the create`,
@@ -247,6 +252,7 @@ export const BROADCAST: readonly Check[] = [
         5500,
       )
       if (!call.hasSucceeded) return
+
       s.untilAllServe([s.leader, joining])
       expectZnodes(s, joining, '/seat')
     },
@@ -284,12 +290,14 @@ export const BROADCAST: readonly Check[] = [
       const old = s.session('ada')
       const follower = old.server
       s.setUp(() => old.create('/config').ok())
+
       s.delay(follower, s.leader, 1700)
       old.setData('/config', 'old')
       s.pass(20)
       s.kill(follower)
       s.start(follower)
       s.untilAllServe()
+
       const ada = s.reconnect(old)
       ada.opening.ok()
       ada.setData('/config', 'new').ok()

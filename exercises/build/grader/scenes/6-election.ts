@@ -36,7 +36,8 @@ export const ELECTION: readonly Check[] = [
     },
     (s) => {
       for (const pick of [0, 1, 1]) {
-        const [old, behind] = [s.leader, s.followers[pick] as string]
+        const old = s.leader
+        const behind = s.followers[pick] as string
         s.kill(behind)
         const path = `/missed-${Math.floor(s.world.now)}`
         write(s, old, path)
@@ -200,13 +201,16 @@ export const ELECTION: readonly Check[] = [
       const arrival = s.world.now + 5000
       s.pass(300)
       s.kill('s1')
+
       s.narrate('s3 cannot reach the other servers')
       for (const other of ['s1', 's2']) s.world.network.block('s3', other)
       s.start('s1', 's2')
       s.untilAllServe(['s1', 's2'])
       write(s, s.leader, '/seat')
+
       s.kill('s1', 's2')
       s.pass(Math.max(0, arrival - s.world.now) + 300)
+
       s.heal()
       s.start('s1')
       s.untilAllServe()
@@ -225,15 +229,18 @@ export const ELECTION: readonly Check[] = [
     (s) => {
       const old = s.leader
       const favourite = s.followers.at(-1) as string
+
       s.pass(100)
       s.stallDisks([favourite], 3500)
       s.kill(old)
       const winner = s.nextLink()?.to ?? favourite
       s.pass(50)
+
       s.partition(winner)
       s.start(old)
       s.pass(7000)
       if (s.isServing(winner)) s.fail(`${winner} serves, although it has been cut off for 7 s`)
+
       s.heal()
       s.untilAllServe()
       write(s, winner, '/a')

@@ -27,7 +27,8 @@ function strandProposals(s: Scene): string {
 /** Kills the leader twice. Each time, `test` gets another survivor, and the old leader's epoch. */
 function withEachSurvivor(s: Scene, test: (survivor: string, epoch: number) => void): void {
   for (const pick of [0, 1]) {
-    const [old, survivor] = [s.leader, s.followers[pick] as string]
+    const old = s.leader
+    const survivor = s.followers[pick] as string
     s.pass(100)
     s.kill(old)
     test(survivor, s.disk(old).currentEpoch)
@@ -61,18 +62,22 @@ function electOutdatedWinner(s: Scene): void {
   const winner = s.nextLink()?.to ?? (allExcept(s, old)[0] as string)
   const others = allExcept(s, old, winner)
   const quorum = [old, ...others].slice(0, (s.servers.length + 1) / 2)
-  const [witness, absent] = [others[0] as string, allExcept(s, winner, ...quorum)]
+  const witness = others[0] as string
+  const absent = allExcept(s, winner, ...quorum)
+
   s.pause(winner)
   s.kill(...others)
   s.start(...quorum)
   s.untilAllServe(quorum)
   s.session('ada', s.leader).create('/seat', 'Ada').ok()
+
   s.kill(...quorum)
   s.start(witness, ...absent)
   s.resume(winner)
   // The witness answers first, so the quorum is complete only with a follower that is not ahead.
   s.nextLink()
   if (absent.length > 0) s.stallDisks(absent, 200)
+
   s.pass(500)
   s.untilAllServe()
   expectSold(s)
@@ -248,14 +253,17 @@ export const RECOVERY: readonly Check[] = [
       s.kill(returning)
       const older = s.disk(returning).log.at(-1)?.zxid ?? 0n
       const newer = write(s, s.leader, '/newer')
+
       s.kill(s.leader)
       s.pass(200)
       s.start(...allExcept(s, returning))
       s.untilAllServe()
+
       const before = s.disk(returning)
       s.start(returning)
       s.untilAllServe()
       s.pass(100)
+
       s.disk(returning, ({ size, log, snapshot, currentEpoch }) => {
         if (size <= before.size) return
         const has = (zxid: bigint) => snapshot.zxid >= zxid || log.some((txn) => txn.zxid === zxid)
@@ -397,16 +405,19 @@ export const RECOVERY: readonly Check[] = [
       own: ALL,
     },
     (s) => {
-      const [old, before] = [s.leader, epochOfLeader(s)]
+      const old = s.leader
+      const before = epochOfLeader(s)
       const firstWith = (servers: string[], field: 'acceptedEpoch' | 'currentEpoch') => {
         const find = () => servers.find((server) => s.disk(server)[field] > before)
         s.aimAt(() => find() !== undefined)
         return find()
       }
+
       s.pass(100)
       s.kill(old)
       const first = firstWith(allExcept(s, old), 'acceptedEpoch')
       if (first === undefined) return
+
       const others = allExcept(s, first)
       s.pause(first)
       s.kill(...allExcept(s, first, old))
@@ -414,6 +425,7 @@ export const RECOVERY: readonly Check[] = [
       const rival = firstWith(others, 'currentEpoch')
       if (rival === undefined) return
       const taken = s.disk(rival).currentEpoch
+
       s.kill(...others)
       s.start(...allExcept(s, first, rival))
       s.resume(first)
@@ -444,13 +456,16 @@ export const RECOVERY: readonly Check[] = [
         s.heal()
         return leader
       }
+
       const first = strand('ada')
       untilNewLeader(s)
       const epoch = epochOfLeader(s)
       const second = strand('ben')
+
       plantPromise(s, first, epoch + 1)
       s.start(first)
       untilNewLeader(s)
+
       s.kill(first)
       s.start(second)
       s.pass(500)
@@ -515,7 +530,10 @@ export const RECOVERY: readonly Check[] = [
       own: ALL,
     },
     (s) => {
-      const [old, epoch, [slow]] = [s.leader, epochOfLeader(s), s.followers as [string]]
+      const old = s.leader
+      const epoch = epochOfLeader(s)
+      const [slow] = s.followers as [string]
+
       s.pass(100)
       s.kill(old)
       s.stallDisks([slow], 1000)
@@ -525,6 +543,7 @@ export const RECOVERY: readonly Check[] = [
         hasEntered,
         950,
       )
+
       s.aimAt(() => s.disk(slow).acceptedEpoch > epoch)
       s.stallDisks([slow], 800)
       const isEarly = () => s.ensemble.leader() !== null && s.disk(slow).currentEpoch === epoch
@@ -547,13 +566,16 @@ export const RECOVERY: readonly Check[] = [
       const majority = allExcept(s, ...minority)
       const first = s.session('ada', s.leader)
       s.pass(100)
+
       s.partition(...minority)
       s.kill(...majority)
       s.start(...majority)
       s.untilAllServe(majority)
+
       const ada = s.reconnect(first, s.leader)
       ada.opening.ok()
       ada.create('/seat').ok()
+
       const attempts = minority.map((server) => s.reconnect(ada, server).opening)
       const failure = 'ada has resumed its session at a server that lacks /seat'
       s.never(failure, () => attempts.some((attempt) => attempt.hasSucceeded), 500)
@@ -607,7 +629,8 @@ export const RECOVERY: readonly Check[] = [
       own: ALL,
     },
     (s) => {
-      const [old, epoch] = [s.leader, epochOfLeader(s)]
+      const old = s.leader
+      const epoch = epochOfLeader(s)
       s.pass(100)
       s.kill(old)
       const winner = s.nextLink()?.to ?? (allExcept(s, old)[0] as string)

@@ -55,6 +55,7 @@ function returnWithStrandedWrite(s: Scene, isFirstOfEpoch = false): void {
     ada = s.reconnect(ada)
     ada.opening.ok()
   }
+
   s.partition('s3')
   ada.create('/stranded')
   s.pass(100)
@@ -62,6 +63,7 @@ function returnWithStrandedWrite(s: Scene, isFirstOfEpoch = false): void {
   s.kill('s3')
   s.heal()
   untilNewLeader(s)
+
   s.start('s3')
   s.until('s3 to follow', () => s.isServing('s3'), 5000)
   const ben = s.session('ben', 's3')
@@ -104,6 +106,7 @@ export const JOINING: readonly Check[] = [
       s.kill('s1', 's5')
       s.pass(3000)
       s.untilAllServe()
+
       const first = s.session('ben', s.leader)
       const ada = s.client('ada', s.leader)
       for (const path of ['/a', '/a/b', '/a/c']) ada.create(path, 'data').ok()
@@ -111,13 +114,16 @@ export const JOINING: readonly Check[] = [
       const { stat } = ada.exists('/a')
       ada.close()
       first.exists('/a').ok()
+
       s.start('s5')
       s.untilAllServe()
       const ben = s.reconnect(first, 's5')
       ben.opening.ok()
+
       makeLeader(s, 's5')
       s.start('s1')
       s.untilAllServe()
+
       for (const server of ['s5', 's1']) {
         const reader = s.visitor(server)
         reader.getChildren('/a').hasChildren('b').hasStat(stat)
@@ -147,6 +153,7 @@ export const JOINING: readonly Check[] = [
         [...paths.slice(0, 4), ...paths.slice(-4)].map((path) => [path, s.session('cy', s.leader)]),
       )
       for (const [path, owner] of owners) owner.create(`${path}/lock`, '', 'EPHEMERAL').ok()
+
       s.start('s1')
       s.nextLink()
       // From both ends, so that some znodes go before the snapshot reaches them, in any order.
@@ -159,6 +166,7 @@ export const JOINING: readonly Check[] = [
           ada.delete(path).ok()
         }
       }
+
       s.untilAllServe()
       const ben = s.client('ben', 's1')
       ben.sync()
@@ -181,6 +189,7 @@ export const JOINING: readonly Check[] = [
       const parents = Array.from({ length: 30 }, (_, i) => `/n-${i}`)
       for (const path of parents.flatMap((parent) => [parent, `${parent}/old`])) ada.create(path)
       ada.sync()
+
       s.start('s1')
       s.nextLink()
       // Backwards, so that some parents change before the snapshot reaches them.
@@ -191,6 +200,7 @@ export const JOINING: readonly Check[] = [
         creation.ok()
       }
       ada.sync()
+
       s.untilAllServe()
       const ben = s.client('ben', 's1')
       for (const parent of parents) ben.exists(parent).hasStat(ada.exists(parent).stat)
@@ -285,16 +295,19 @@ export const JOINING: readonly Check[] = [
     (s) => {
       makeLeader(s, 's3')
       const ada = s.session('ada', 's3')
+
       s.kill('s1')
       s.start('s1')
       s.nextLink()
       const opened = s.links.length
+
       s.narrate('each message from s1 to s3 now takes up to 600 ms')
       s.world.network.slow('s1', 's3', 300)
       for (let i = 0; i < 20; i++) {
         ada.create(`/busy-${i}`).ok()
         s.pass(50)
       }
+
       s.untilAllServe()
       if (s.links.length > opened) s.fail('s1 has closed its link, and had to join again')
     },
@@ -334,13 +347,17 @@ export const JOINING: readonly Check[] = [
       makeLeader(s, 's3')
       s.kill('s1')
       write(s, 's3', '/older')
+
       s.kill('s2', 's3')
       s.start('s2', 's3')
       s.untilAllServe()
+
       s.start('s1')
       s.untilAllServe()
+
       s.kill('s1')
       write(s, s.leader, '/newer')
+
       s.kill('s3')
       s.start('s1')
       untilNewLeader(s)
@@ -396,15 +413,18 @@ export const JOINING: readonly Check[] = [
       // The leader sends about 1 MiB at a time.
       for (let i = 0; i < 4; i++) ada.setData('/large', 'x'.repeat(530_000)).ok()
       const { zxid } = ada.create('/last').ok()
+
       let hasHistory = false
       s.ensemble.listeners.push(({ host, fact }) => {
         hasHistory ||= host === 's1' && fact.kind === 'appended' && fact.zxid === zxid
       })
+
       s.narrate(`each message from ${s.leader} to s1 now takes up to 200 ms`)
       s.world.network.slow(s.leader, 's1', 100)
       s.start('s1')
       s.nextLink()
       const opened = s.links.length
+
       s.until('s1 to get the whole history', () => hasHistory)
       if (s.links.length > opened) s.fail('s1 has lost its link, and had to join again')
       s.untilAllServe()

@@ -96,7 +96,8 @@ export const REAL_PROTOCOL: readonly Check[] = [
       own: [1],
     },
     (s) => {
-      const [ada, ben] = [s.session('ada', 's1'), s.session('ben', 's1')]
+      const ada = s.session('ada', 's1')
+      const ben = s.session('ben', 's1')
       const cy = s.session('cy', s.leader)
       s.delay(s.leader, 's1', 300)
       ada.send({ kind: 'sync', path: '/' })
@@ -106,7 +107,8 @@ export const REAL_PROTOCOL: readonly Check[] = [
       ben.exists('/a').ok()
       ben.close()
       s.delay(s.leader, 's1', 300)
-      const [open, closed] = [s.reconnect(ada), s.reconnect(ben)]
+      const open = s.reconnect(ada)
+      const closed = s.reconnect(ben)
       open.opening.ok()
       closed.opening.gives('SESSIONEXPIRED')
     },
@@ -136,7 +138,8 @@ export const REAL_PROTOCOL: readonly Check[] = [
     },
     (s) => {
       makeLeader(s, 's3')
-      const [ada, ben] = [s.session('ada', 's1'), s.session('ben', 's3')]
+      const ada = s.session('ada', 's1')
+      const ben = s.session('ben', 's3')
       s.pass(100)
       ada.sync()
       s.delay('s3', 's1', 300)
@@ -266,7 +269,8 @@ export const REAL_PROTOCOL: readonly Check[] = [
       own: ALL,
     },
     (s) => {
-      const [old, first] = [s.leader, s.session('ada')]
+      const old = s.leader
+      const first = s.session('ada')
       s.pass(100)
       s.kill(old)
       untilNewLeader(s)
