@@ -116,8 +116,10 @@ function linesAround(node: ts.Node) {
       (one) => ts.isIfStatement(one) || ts.isCaseOrDefaultClause(one) || ts.isFunctionLike(one),
     ) ?? file
   const end = ts.isIfStatement(scope) ? Math.max(scope.thenStatement.end, node.end) : scope.end
+
   const lines = file.text.split('\n').map((line) => line.trim())
-  let [first, last] = [lineAt(node.getStart()), lineAt(node.end)]
+  let first = lineAt(node.getStart())
+  let last = lineAt(node.end)
   while (first > lineAt(scope.getStart()) && lines[first - 2] !== '') first--
   while (last < lineAt(end) && lines[last] !== '') last++
   return { path: file.fileName, function: functionOf(node), first, last }

@@ -59,6 +59,7 @@ export function changeOf(
   const source = readFileSync(join(root, file), 'utf8').split('\n')
   const indices = edits.map(([find]) => source.findIndex((line) => line.includes(find)))
   if (indices.includes(-1)) return null
+
   const lines = edits.map(([find, replacement], i) => {
     const right = source[indices[i] as number]?.trim() ?? ''
     return { right, wrong: replacement === null ? null : right.replace(find, replacement) }

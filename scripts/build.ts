@@ -65,6 +65,7 @@ async function writePrograms(): Promise<Metafile> {
     metafile: true,
     plugins: [builtinsAsImports()],
   })
+
   for (const name of Object.keys(PROGRAMS))
     fs.writeFileSync(path.join(draft, `${name}.js`), launcher(name), { mode: 0o755 })
   fs.writeFileSync(

@@ -59,9 +59,11 @@ function check(): void {
 function draw(wanted: readonly Drawing[]): void {
   for (const file of forgotten) rmSync(join(folder, file))
   if (wanted.length === 0) return console.log(`${all.length} diagrams, none of them changed`)
+
   for (const drawing of wanted) if (drawing.isPicture) save(drawing)
   const mermaid = wanted.filter(({ isPicture }) => !isPicture)
   if (mermaid.length === 0) return
+
   installMermaid()
   const temporary = mkdtempSync(join(tmpdir(), 'diagrams-'))
   try {
@@ -70,10 +72,12 @@ function draw(wanted: readonly Drawing[]): void {
       browser,
       JSON.stringify({ executablePath: findBrowser(), args: ['--no-sandbox'] }),
     )
+
     for (const drawing of mermaid) {
       const { name } = drawing
       progress.show(`drawing ${name} …`)
-      const [text, picture] = [join(temporary, `${name}.mmd`), join(folder, `${name}.svg`)]
+      const text = join(temporary, `${name}.mmd`)
+      const picture = join(folder, `${name}.svg`)
       writeFileSync(text, fileTextOf(drawing))
       run(join(folder, 'node_modules/.bin/mmdc'), [
         '--quiet',

@@ -33,8 +33,10 @@ async function main(ids: readonly string[], { simulate }: Options): Promise<void
         `there are ${all.map(({ id }) => id).join(' ')}`,
     )
   }
+
   const entries = all.filter(({ id }) => ids.length === 0 || ids.includes(id))
   if (simulate !== undefined) return look(entries, simulate)
+
   const sum = { wrong: 0, mutants: 0, killed: 0, equivalent: 0, faults: 0 }
   for (const entry of entries) {
     const { wrong, mutants, killed, equivalent, score, faults, alive } = await measure(entry)
@@ -46,12 +48,14 @@ async function main(ids: readonly string[], { simulate }: Options): Promise<void
     )
     for (const fault of faults) console.log(`     ✗ ${fault}`)
     for (const name of alive) console.log(`     alive: ${name}`)
+
     sum.wrong += wrong
     sum.mutants += mutants
     sum.killed += killed
     sum.equivalent += equivalent
     sum.faults += faults.length
   }
+
   console.log(
     `\n${entries.length} exercises, ${sum.wrong} wrong solutions, ` +
       `${sum.killed} of ${sum.mutants} mutants noticed, ` +

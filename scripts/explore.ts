@@ -4,6 +4,7 @@
  */
 import { Command } from 'commander'
 import { z } from 'zod'
+import { ascending } from '../src/kernel/index.ts'
 import { type Bounds, type Explored, explore, MUSEUM, SmallWorld } from '../src/simulator/index.ts'
 import { checkedOptions, exitOnClosedOutput } from '../tools/command-line.ts'
 
@@ -39,8 +40,10 @@ function main(): void {
     .option('--limit <n>', 'end after this many states (5000000)')
     .option('--bug <name>', 'plant this bug of the museum; all: each in turn')
     .parse()
+
   const options = checkedOptions(command, Options)
   if (options.bug === undefined) return visitAll(options)
+
   const planted = MUSEUM.filter(({ bugs }) => bugs !== undefined)
   if (options.bug === 'all') {
     return findAll(
@@ -48,6 +51,7 @@ function main(): void {
       options,
     )
   }
+
   const names = planted.map(({ name }) => name).join(', ')
   if (!planted.some(({ name }) => name === options.bug)) {
     return command.error(
@@ -66,26 +70,26 @@ function visitAll(options: Options): void {
       .map(([what, many]) => `${many} ${what}`)
       .join(', ')}${bug === undefined ? '' : `, with ${bug}`}.`,
   )
+
   const result = search(options, (depth, states) => {
     if (depth % 10 === 0) console.log(`  after ${depth} steps: ${states} states`)
   })
+
   const { states, steps, depth, exhausted, marks, breach } = result
-  const end = exhausted
-    ? `there are no more`
-    : breach === null
-      ? `the limit is ${limit}`
-      : 'a promise is broken'
+  const whyStopped = breach === null ? `the limit is ${limit}` : 'a promise is broken'
+  const end = exhausted ? 'there are no more' : whyStopped
   console.log(
     `${states} states, ${steps} steps between them, ` +
       `the farthest ${depth} steps away; ${end}. ${seconds(started)} s.`,
   )
+
   if (breach === null) {
     console.log('Seen, and in how many steps:')
-    const byName = ([a]: readonly [string, number], [b]: readonly [string, number]) =>
-      a < b ? -1 : 1
-    for (const [mark, many] of [...marks].sort(byName)) console.log(`  ${mark.padEnd(46)} ${many}`)
+    const byName = [...marks].sort(([a], [b]) => ascending(a, b))
+    for (const [mark, many] of byName) console.log(`  ${mark.padEnd(46)} ${many}`)
     return
   }
+
   console.log(`\n${breach.promise}: ${breach.sentence} It takes ${breach.way.length} steps:\n`)
   for (const line of breach.way) console.log(`  ${line}`)
   process.exitCode = 1

@@ -88,31 +88,31 @@ async function open(
         'npm run learn -- swap 04b lab --servers 1,3',
     )
   }
+
   const story = file === undefined ? undefined : new StoryFile(storyPathOf(file))
   const folder = mkdtempSync(join(tmpdir(), 'zookeeper-lab-'))
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
   await buildLab(folder)
   const pages = labPages(folder)
   const server = await serve(story?.beside(pages) ?? pages, { port, home: 'lab/' })
-  const query = story
-    ? `?play=${STORY_FILE.play}`
-    : servers === undefined
-      ? ''
-      : `?yours=${servers}`
-  const who =
-    servers === undefined
-      ? 'All servers run'
-      : /,/.test(servers)
-        ? `Servers ${servers} run`
-        : `Server ${servers} runs`
+
+  const yours = servers === undefined ? '' : `?yours=${servers}`
+  const query = story ? `?play=${STORY_FILE.play}` : yours
+  const who = whoRuns(servers)
   for (const swap of swapped) console.log(`${who} ${swap.split('>')[1]?.replace(/^file:\/\//, '')}`)
   console.log(`The lab is open: ${server.address}${query}\nCtrl-C closes it.`)
   if (story) console.log(`After you change ${file}, reload the page.`)
+
   const close = () => {
     story?.close()
     process.exit(0)
   }
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, close)
+}
+
+function whoRuns(servers: string | undefined): string {
+  if (servers === undefined) return 'All servers run'
+  return servers.includes(',') ? `Servers ${servers} run` : `Server ${servers} runs`
 }
 
 /** npm runs a script in the project's root, wherever the command was typed. */

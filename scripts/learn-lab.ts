@@ -39,18 +39,22 @@ export function withOwnRuns(
     if (!checks.some((check) => check.name === name)) {
       return { error: `Stage ${stage} has no check called "${name}".` }
     }
+
     const submission = await Submission.load(folder, stage, runner)
     const seeds = { firstSeed: seed, seeds: 1 }
     const { results, broken } = await submission.check({ only: name, ...seeds, untilFailure: true })
     const [result] = results
     if (result === undefined) return { error: broken?.message ?? '' }
+
     const recording = (await submission.replay(runOf(result, seed), true))?.recording
     return recording ? { stage, checks, recording } : { error: summaryOf(result) }
   }
+
   const explain = (error: unknown) => {
     if (!(error instanceof LoadError)) throw error
     return { error: `The program cannot be loaded. ${error.message}` }
   }
+
   // The runner takes one job at a time.
   let last = Promise.resolve('')
   return (path) => {

@@ -37,6 +37,7 @@ function main(): void {
     .option('--seeds <n>', 'how many seeds at most for each (20000)')
     .option('--only <names>', 'only these exhibits, separated by commas')
     .parse()
+
   const { from, seeds, only, record } = checkedOptions(command, Options)
   const names = only?.split(',') ?? MUSEUM.map(({ name }) => name)
   const unknown = names.filter((name) => !MUSEUM.some((exhibit) => exhibit.name === name))
@@ -45,6 +46,7 @@ function main(): void {
       `error: the museum has no ${unknown.join(', ')}; npm run museum names what it has`,
     )
   }
+
   console.log(line('exhibit', 'seed', 'caught by', 'events', 'ticket'))
   const shown: Finding[] = []
   for (const exhibit of MUSEUM.filter(({ name }) => names.includes(name))) {
@@ -55,6 +57,7 @@ function main(): void {
     if (printRow(exhibit, finding)) shown.push(finding)
     else process.exitCode = 1
   }
+
   const ranks = shown.map(({ seed }) => Number(BigInt(seed) - from) + 1)
   console.log(
     `\n${shown.length} of ${names.length} exhibits are found by seeds from ${from} on: ` +

@@ -47,7 +47,8 @@ process.exitCode = broken > 0 ? 1 : 0
 
 /** Returns the number of seeds that violated the guarantee. */
 async function tryOut(trial: Trial): Promise<number> {
-  let [failed, runs] = [0, 0]
+  let failed = 0
+  let runs = 0
   for (let seed = options.first; seed < options.first + BigInt(options.seeds); seed++) {
     progress.show(`  ${trial.name}: ${seed - options.first} of ${options.seeds} seeds`)
     try {
@@ -62,6 +63,7 @@ async function tryOut(trial: Trial): Promise<number> {
       console.log(`  again: npm run recipes -- --only '${trial.name}' ${same}`)
     }
   }
+
   progress.clear()
   console.log(
     `${failed === 0 ? '✔' : '✘'} ${trial.name}: ` +

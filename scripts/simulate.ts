@@ -72,10 +72,12 @@ async function main(): Promise<void> {
     .option('--trace <file>', 'with one run: write its trace (JSON lines)')
     .option('--diagram <file>', 'with one run: write a Mermaid sequence diagram')
     .parse()
+
   const options = checkedOptions(command, Options)
   const watchdog = new Watchdog(allowanceOf(options))
   if (options.seeds !== undefined && options.for !== undefined)
     return command.error('error: say --seeds or --for, not both')
+
   if (options.scenario !== undefined) {
     const other = Object.keys(command.opts()).find(
       (name) => command.getOptionValueSource(name) === 'cli' && !/^(scenario|verbose)$/.test(name),
@@ -122,17 +124,20 @@ async function many(options: Options, watchdog: Watchdog): Promise<number> {
   let lastLine = begun
   let runs = 0
   let found: { readonly seed: bigint; readonly result: RunResult } | null = null
+
   if (options.for !== undefined)
     console.log(`Seeds from ${block.next} on, for ${options.for} minutes.`)
   for await (const result of runSeeds(options, seedsOf(options, block, begun), watchdog)) {
     const { seed } = result.options
     addRun(block, result, commit)
     runs++
+
     if (violations(result).length > 0) {
       found = { seed, result }
       if (!options.keepGoing) break
       if (options.picture) explain(result, commandOf(options, seed), options.out, watchdog)
     }
+
     if (performance.now() - lastLine > PROGRESS_INTERVAL) {
       lastLine = performance.now()
       const rate = ((runs * 1000) / (lastLine - begun)).toFixed(1)
@@ -142,6 +147,7 @@ async function many(options: Options, watchdog: Watchdog): Promise<number> {
     }
   }
   saveBlock(options, block)
+
   const explained = options.keepGoing || !options.picture ? null : found
   const summary = formatBatch(block)
   // Statistics would distract from an explained violation, or from a learner's verdict.
@@ -149,6 +155,7 @@ async function many(options: Options, watchdog: Watchdog): Promise<number> {
   if (hasSwaps && block.violated.length + block.undecided === 0) console.log(ALL_KEPT)
   if (runs > 0)
     console.log(`${((runs * 1000) / (performance.now() - begun)).toFixed(1)} seeds per second.`)
+
   if (explained !== null)
     explain(explained.result, commandOf(options, explained.seed), options.out, watchdog)
   return block.violated.length > 0 ? 1 : 0

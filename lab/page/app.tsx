@@ -53,6 +53,7 @@ function Page({ lab, branch }: { readonly lab: Lab; readonly branch: Branch }) {
   const { canAct, bug, hosts, failure } = playback.run
   const isDirected = playback.run.steps.length > 0
   const isFree = canAct && (!isDirected || scene.actions.length > 0)
+
   // An exhibit is there to be watched, and a storm would ask too many questions.
   const [asks, setAsks] = useState(
     bug === '' && scene.play !== 'storm' && !IS_FRONT && !IS_EMBEDDED,
@@ -64,32 +65,28 @@ function Page({ lab, branch }: { readonly lab: Lab; readonly branch: Branch }) {
   const [isComparing, setComparing] = useState(false)
   const faults = playback.faultsAt(at)
   useKeys(clock, playback, () => select(null))
+
   // These parts do not change from frame to frame.
   const header = useMemo(() => <Header {...{ scene, playback, open }} />, [scene, playback])
-  const [since, count] = [playback.firstParagraphAt(at), playback.paragraphCountAt(at)]
+  const since = playback.firstParagraphAt(at)
+  const count = playback.paragraphCountAt(at)
   const narration = useMemo(
     () => <Narration {...{ playback, since, count }} seek={(to) => seek(playback.beatAt(to))} />,
     [playback, since, count],
   )
+
   const inspect = (host: string) =>
     ask<'inspect'>({ kind: 'inspect', address: addressOf(scene), until, at, host })
+  const isFigure = IS_EMBEDDED && isDirected && !isFree
   // A figure cannot play beyond its last step, but an edit's violation may come after that.
-  const isAtLastStep =
-    IS_EMBEDDED && isDirected && !isFree && playback.stepAt(beat) === playback.run.steps.length - 1
+  const isAtLastStep = isFigure && playback.stepAt(beat) === playback.run.steps.length - 1
   const isUntouched = scene.play === SANDBOX.play && scene.actions.length === 0 && !selection
+
   return (
     <>
       {header}
       <Edited {...playback.run.edited} />
-      <main
-        class={
-          hosts.length === 0
-            ? 'reading'
-            : IS_EMBEDDED && isDirected && !isFree
-              ? 'figure'
-              : undefined
-        }
-      >
+      <main class={mainClassOf(hosts, isFigure)}>
         {/* The guide comes first, so that the keyboard reaches its button before the stage. */}
         {isDirected && <Guide {...{ branch, clock, open }} />}
         <div class="left">
@@ -130,16 +127,7 @@ function Page({ lab, branch }: { readonly lab: Lab; readonly branch: Branch }) {
             narration
           )}
           {canAct && <Runs {...{ lab, isComparing, setComparing }} />}
-          {isFree && (
-            <label class="ask">
-              <input
-                type="checkbox"
-                checked={asks}
-                onChange={(event) => setAsks(event.currentTarget.checked)}
-              />{' '}
-              Ask me what will happen
-            </label>
-          )}
+          {isFree && <QuizSwitch {...{ asks, setAsks }} />}
           {isFree && <ClientForm act={act} />}
           {(canAct || !playback.run.live) && scene.play !== STORY_FILE.play && (
             <Share {...{ scene, at, until }} isEdited={playback.run.edited.applied.length > 0} />
@@ -147,6 +135,29 @@ function Page({ lab, branch }: { readonly lab: Lab; readonly branch: Branch }) {
         </div>
       </main>
     </>
+  )
+}
+
+function mainClassOf(hosts: readonly string[], isFigure: boolean): string | undefined {
+  if (hosts.length === 0) return 'reading'
+  return isFigure ? 'figure' : undefined
+}
+
+interface QuizSwitchProps {
+  readonly asks: boolean
+  readonly setAsks: (asks: boolean) => void
+}
+
+function QuizSwitch({ asks, setAsks }: QuizSwitchProps) {
+  return (
+    <label class="ask">
+      <input
+        type="checkbox"
+        checked={asks}
+        onChange={(event) => setAsks(event.currentTarget.checked)}
+      />{' '}
+      Ask me what will happen
+    </label>
   )
 }
 
@@ -171,6 +182,7 @@ function Stages({ lab, branch, isComparing, ...interaction }: StagesProps) {
   const { branches, number, clock, isBusy } = lab
   const { playback } = branch
   const at = playback.timeAt(clock.beat)
+
   const beside = useBeside(branch)
   const other = isComparing && branches.length > 1 ? branches.at(number === 0 ? -1 : 0) : undefined
   const second = other?.playback ?? beside
@@ -178,6 +190,7 @@ function Stages({ lab, branch, isComparing, ...interaction }: StagesProps) {
   const titles = other
     ? ['This run', `At the same moment: ${nameOf(other)}`]
     : playback.run.beside?.titles
+
   // A phone has room for one stage at a time.
   const [isSwapped, setSwapped] = useState(false)
   const momentOf = (one: Playback, time: number) => ({
@@ -186,6 +199,7 @@ function Stages({ lab, branch, isComparing, ...interaction }: StagesProps) {
     faults: one.faultsAt(time),
     focus: one.focusAt(one.beatAt(time)),
   })
+
   return (
     <section
       class={`stages${second ? ' compared' : ''}${second && isSwapped ? ' shows-second' : ''}`}

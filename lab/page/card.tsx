@@ -30,6 +30,7 @@ export function Card(props: CardProps) {
     if (isOver()) select(null)
     return props.act(...untimed)
   }
+
   // Closing the card returns the focus to where it was.
   useLayoutEffect(() => {
     const before = document.activeElement as SVGElement | null
@@ -42,6 +43,7 @@ export function Card(props: CardProps) {
     if (current !== null && isOver())
       reveal(document.querySelector('.frame'), current.getBoundingClientRect().top)
   }, [selection])
+
   return (
     <section class="card" aria-label="Selection" tabIndex={-1} ref={card}>
       <button
@@ -74,6 +76,7 @@ function ServerCard(props: CardProps & { readonly host: string }) {
   const [inside, setInside] = useState<Inspection | null>(null)
   // An inspection is valid for one moment only.
   useEffect(() => setInside(null), [host, at])
+
   if (snapshot === undefined) return <h2>{host}</h2>
   return (
     <>
@@ -177,7 +180,8 @@ function Facts(snapshot: ServerSnapshot) {
 
 /** Such as `1 watch` or `2 watches`. */
 function counted(number: number, what: string): string {
-  return `${number} ${what}${number === 1 ? '' : what.endsWith('ch') ? 'es' : 's'}`
+  if (number === 1) return `1 ${what}`
+  return `${number} ${what}${what.endsWith('ch') ? 'es' : 's'}`
 }
 
 function Inside({ tree, sessions, watches, disk }: Inspection) {
@@ -277,18 +281,14 @@ function PacketCard({
   act,
 }: CardProps & { readonly packet: Packet | undefined }) {
   if (packet === undefined) return null
+
   const { from, to, name, text, fields = {}, record, sent, arrived } = packet
   const meaning = meaningOf(name)
   const said = plainNumbers(text)
-  const zxid =
-    record?.kind === 'vote'
-      ? record.notification.zxid
-      : record && 'zxid' in record
-        ? record.zxid
-        : 0n
-  const what = playback.storyAt(sent).transactions.get(zxid)
+  const what = playback.storyAt(sent).transactions.get(zxidOf(record))
   // Cut the link just before the message is sent: a message in flight cannot be stopped.
   const before = Math.max(0, sent - 0.001)
+
   return (
     <>
       <h2>
@@ -334,6 +334,11 @@ function PacketCard({
       )}
     </>
   )
+}
+
+function zxidOf(record: Packet['record']): bigint {
+  if (record?.kind === 'vote') return record.notification.zxid
+  return record && 'zxid' in record ? record.zxid : 0n
 }
 
 function ActionButtons({

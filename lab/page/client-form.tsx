@@ -26,12 +26,14 @@ export function ClientForm({ act }: { readonly act: (action: UntimedAction) => P
   const [kind, setKind] = useState<RequestKind>('create')
   const [path, setPath] = useState('/mine')
   const [data, setData] = useState('hello')
+
   const hasData = WRITES.includes(kind)
   const choose = (next: RequestKind) => {
     setKind(next)
     if (LOCKS.includes(next) !== LOCKS.includes(kind))
       setPath(LOCKS.includes(next) ? '/lock' : '/mine')
   }
+
   return (
     <details class="client-form">
       <summary>Send a request yourself</summary>

@@ -28,6 +28,7 @@ export function useClock(
   const [speed, setSpeed] = useState(firstSpeed)
   const state = useRef({ beat, speed, onPass, limit })
   state.current = { beat, speed, onPass, limit }
+
   // A plain effect is cleaned up a frame late, and that frame would carry a paused clock onwards.
   useLayoutEffect(() => {
     if (!isPlaying) return
@@ -40,6 +41,7 @@ export function useClock(
       const passed = Math.max(0, Math.min(100, now - last))
       const next = Math.min(current.limit, current.beat + (passed / 1000) * TEMPO * current.speed)
       last = now
+
       const stop = current.onPass(current.beat, next)
       current.beat = stop ?? next
       setBeat(current.beat)
@@ -48,6 +50,7 @@ export function useClock(
     })
     return () => cancelAnimationFrame(frame)
   }, [isPlaying])
+
   const seek = (to: number) => {
     state.current.beat = to
     setBeat(to)

@@ -1,4 +1,5 @@
 /** Playback controls, and the faults that take one click. */
+import { ascending } from '../../src/kernel/index.ts'
 import type { ActiveFaults } from '../../src/simulator/index.ts'
 import type { Clock } from './clock.ts'
 import type { Playback } from './playback.ts'
@@ -22,6 +23,7 @@ export function Controls({ playback, clock, faults, act, isWaiting }: ControlsPr
   const { beat, isPlaying, speed, seek, play, setSpeed } = clock
   const { live, canAct, endless } = playback.run
   const at = playback.timeAt(beat)
+
   const step = (direction: 1 | -1) => {
     play(false)
     seek(playback.stopFrom(beat, direction))
@@ -29,11 +31,14 @@ export function Controls({ playback, clock, faults, act, isWaiting }: ControlsPr
   const silence =
     playback.timeAt(playback.stopFrom(beat, 1)) -
     playback.timeAt(playback.stopFrom(beat + 1e-5, -1))
+
   const isOver = beat >= playback.end && !endless
+  const playLabel = isOver ? 'Again' : 'Play'
   const toggle = () => {
     if (isOver) seek(playback.start)
     play(!isPlaying)
   }
+
   return (
     <div class="controls">
       <button
@@ -46,7 +51,7 @@ export function Controls({ playback, clock, faults, act, isWaiting }: ControlsPr
         ‹
       </button>
       <button type="button" class="play" title="Play or pause (space)" onClick={toggle}>
-        {isPlaying ? 'Pause' : isOver ? 'Again' : 'Play'}
+        {isPlaying ? 'Pause' : playLabel}
       </button>
       <button
         type="button"
@@ -86,16 +91,17 @@ function Faults({
 }: Pick<ControlsProps, 'playback' | 'faults' | 'act'> & { readonly at: number }) {
   const { observers, live } = playback.storyAt(at)
   if (!live) return null
+
   const voters = playback.serversAt(at).filter((host) => !observers.includes(host))
   const leader = playback.leaderAt(at)
   const down = voters.filter((host) => playback.snapshotOf(host, at)?.role === 'down')
+
   // The largest minority that contains the leader.
   const from = Math.max(0, voters.indexOf(leader ?? '') - 1)
   const size = Math.max(1, Math.floor((voters.length - 1) / 2))
   const others = [...voters.slice(from), ...voters.slice(0, from)].filter((one) => one !== leader)
-  const minority = [...(leader ? [leader] : []), ...others]
-    .slice(0, size)
-    .sort((a, b) => (a < b ? -1 : 1))
+  const minority = [...(leader ? [leader] : []), ...others].slice(0, size).sort(ascending)
+
   return (
     <span class="faults">
       <button

@@ -30,10 +30,12 @@ export function DecisionLink({ playback, play, clock: { beat, isPlaying } }: Dec
     () => (stop === null ? null : decisionsAt(playback, play, stop)),
     [playback, stop],
   )
+
   const opening = useRef(step)
   useEffect(() => {
     if (step !== null && step !== opening.current) requestCode({ ...step, opens: false })
   }, [step])
+
   const decision = step?.decisions[step.chosen]
   if (!step || !decision) return null
   return (
@@ -74,12 +76,14 @@ function narratedAt(playback: Playback, beat: number) {
   const index = playback.stepAt(beat)
   const isAtStep = index > 0 && beat < playback.beatAt(steps[index]!.at) + ROUNDING
   const since = isAtStep ? steps[index - 1]!.at : (past.findLast(linksOf)?.at ?? 0) - ROUNDING
+
   const decisions = past.flatMap((paragraph) => {
     const links = paragraph.at > since && linksOf(paragraph)
     if (!links) return []
     const { href } = new URL(links.code, location.href)
     return { ...links, url: href, text: `${paragraph.host}: ${paragraph.text}` }
   })
+
   const highest = Math.max(...decisions.map(({ rank }) => rank))
   return { decisions, chosen: decisions.findLastIndex(({ rank }) => rank === highest) }
 }

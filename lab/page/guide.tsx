@@ -19,14 +19,16 @@ interface GuideProps {
   readonly open: Lab['open']
 }
 
-export function Guide({ branch: { scene, playback }, clock, open }: GuideProps) {
+export function Guide({ branch, clock, open }: GuideProps) {
+  const { scene, playback } = branch
   const [guesses, setGuesses] = useState<Readonly<Record<number, string>>>({})
   const button = useRef<HTMLButtonElement>(null)
+
   const { steps, title, rule } = playback.run
   const index = Math.max(0, playback.stepAt(clock.beat))
   const step = steps[index]
   const [takeover] = scene.actions
-  if (step === undefined || (takeover && clock.beat >= playback.beatAt(takeover.at)))
+  if (step === undefined || (takeover && clock.beat >= playback.beatAt(takeover.at))) {
     return (
       <section class="guide" aria-label="Guide">
         <p>You have taken over, so the script has stopped.</p>
@@ -35,8 +37,9 @@ export function Guide({ branch: { scene, playback }, clock, open }: GuideProps) 
         </button>
       </section>
     )
+  }
+
   const isLast = index === steps.length - 1 && takeover === undefined
-  const next = nextAfter(scene.play)
   const proceed = () => {
     // A second click, or a reader who wants no motion, jumps to the next step.
     const jumps = clock.isPlaying || prefersReducedMotion()
@@ -55,24 +58,17 @@ export function Guide({ branch: { scene, playback }, clock, open }: GuideProps) 
     // The first step has no such button.
     if (index === 1) button.current?.focus({ preventScroll: true })
   }
+
   // Beside a trial, the code pane shows the whole story with its answers.
   const isAsking = step.choices !== undefined && !clock.isPlaying && !IS_TRIAL
+  const proceedLabel = isAsking ? 'Just show me' : 'Continue'
+
   return (
     <section class="guide" aria-label="Guide">
       <p class="progress">
         <b>{title}</b>{' '}
         <span>
-          {index > 0 && (
-            <button
-              type="button"
-              class="quiet back"
-              aria-label="Previous step"
-              title="Previous step"
-              onClick={goBack}
-            >
-              ‹
-            </button>
-          )}
+          {index > 0 && <BackButton onClick={goBack} />}
           {takeover ? '' : `${index + 1} of ${steps.length}`}
         </span>
       </p>
@@ -95,18 +91,8 @@ export function Guide({ branch: { scene, playback }, clock, open }: GuideProps) 
               {choice}
             </button>
           ))}
-        {isLast && (IS_EMBEDDED || scene.play === STORY_FILE.play) ? (
-          <button type="button" onClick={() => clock.seek(playback.start)}>
-            Again
-          </button>
-        ) : isLast ? (
-          <button
-            type="button"
-            class="primary next"
-            onClick={() => void open({ ...OPENING, yours: scene.yours, play: next.play })}
-          >
-            Next: {next.title}
-          </button>
+        {isLast ? (
+          finalButtonOf({ branch, clock, open })
         ) : (
           <button
             type="button"
@@ -114,12 +100,48 @@ export function Guide({ branch: { scene, playback }, clock, open }: GuideProps) 
             ref={button}
             onClick={proceed}
           >
-            {clock.isPlaying ? 'Skip ahead' : isAsking ? 'Just show me' : 'Continue'}
+            {clock.isPlaying ? 'Skip ahead' : proceedLabel}
           </button>
         )}
         <DecisionLink {...{ playback, clock }} play={scene.play} />
       </p>
     </section>
+  )
+}
+
+function BackButton({ onClick }: { readonly onClick: () => void }) {
+  return (
+    <button
+      type="button"
+      class="quiet back"
+      aria-label="Previous step"
+      title="Previous step"
+      onClick={onClick}
+    >
+      ‹
+    </button>
+  )
+}
+
+/** Not a component, so that Preact reuses the element of "Continue", which may have the focus. */
+function finalButtonOf({ branch: { scene, playback }, clock, open }: GuideProps) {
+  if (IS_EMBEDDED || scene.play === STORY_FILE.play) {
+    return (
+      <button type="button" onClick={() => clock.seek(playback.start)}>
+        Again
+      </button>
+    )
+  }
+
+  const next = nextAfter(scene.play)
+  return (
+    <button
+      type="button"
+      class="primary next"
+      onClick={() => void open({ ...OPENING, yours: scene.yours, play: next.play })}
+    >
+      Next: {next.title}
+    </button>
   )
 }
 

@@ -12,14 +12,17 @@ export function Header({ scene, playback, open }: SwappedProps) {
   const usual = bug === '' ? 'the usual ending' : 'the server with the bug'
   const go = (change: Partial<Scene>) => void open({ ...OPENING, yours, play, seed, ...change })
   const goTo = (next: string) => go({ play: next, seed: OPENING.seed, variant: usualVariant(next) })
+
   // A "Try it" or a solution belongs to its page, which must stay open for the lab to run it.
   const target = playback.run.edited.applied.length > 0 ? '_blank' : '_top'
-  if (IS_EMBEDDED)
+  if (IS_EMBEDDED) {
     return (
       <a class="expand" href={`?${addressOf(scene)}`} target={target} rel="opener">
         Open in the lab ↗
       </a>
     )
+  }
+
   return (
     <header>
       <h1>

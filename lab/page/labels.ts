@@ -38,6 +38,7 @@ export function labelOf({ name, text, record, sent }: Packet, playback: Playback
     return `VOTE s${leader}, zxid ${plainNumber(formatId(zxid))}`
   }
   if (name === 'VOTE') return name
+
   if (record?.kind === 'quorum') {
     const carried = record.zxid
     if (carried <= 0n || counterOf(carried) === 0n) return name
@@ -45,6 +46,7 @@ export function labelOf({ name, text, record, sent }: Packet, playback: Playback
     const isTransaction = /^(PROPOSAL|ACK|COMMIT|INFORM)$/.test(name)
     return isTransaction ? `${name} ${playback.entryOf(carried, sent).label}` : name
   }
+
   if (record?.kind === 'reply') return shortPath(formatResult(record))
   const plain = shortPath(plainNumbers(text)).replace(/^(\w+)2 /, '$1 ')
   return plain.length > LONGEST ? `${plain.slice(0, LONGEST - 1)}…` : plain
@@ -98,7 +100,8 @@ export function roleOf({ role, serving, phase, epochs }: ServerSnapshot): string
 const PRINTED = /0x[0-9a-f]+/g
 
 /** A number above these limits is not an epoch or a zxid, but a session id or a marker. */
-const [LAST_SMALL, LAST_EPOCH] = [0xffffn, 0xffffffn]
+const LAST_SMALL = 0xffffn
+const LAST_EPOCH = 0xffffffn
 
 /** Rewrites each zxid in a text to the stage's form: 1.2 for `0x100000002`. */
 export function plainNumbers(text: string): string {
@@ -136,16 +139,14 @@ export function inPlainWords(
     /(?:\b[Ss]ervers? |(?<=its leader ))(\d+(?:, \d+)*)/g,
     (_, sids: string) => sids.replace(/\d+/g, (sid) => `s${sid}`),
   )
-  const own = named.startsWith(`${host} `)
-    ? named.slice(host.length + 1)
-    : /^[A-Zs]/.test(named) && host !== ''
-      ? `: ${named}`
-      : named
+  const own = afterHostName(named, host)
+
   const what = name === 'proposed' && transactions.get(BigInt(text.match(PRINTED)?.[0] ?? 0))
   return what ? `${own.replace(/\.$/, '')}: ${what}` : own
 }
 
-/** Names as in a sentence: `s1, s2 and s3`. */
-export function listed(names: readonly string[]): string {
-  return names.join(', ').replace(/, (?=[^,]*$)/, ' and ')
+/** The text as it continues after the host's name, which the narration prints first. */
+function afterHostName(text: string, host: string): string {
+  if (text.startsWith(`${host} `)) return text.slice(host.length + 1)
+  return /^[A-Zs]/.test(text) && host !== '' ? `: ${text}` : text
 }

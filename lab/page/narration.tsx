@@ -31,8 +31,21 @@ export function Narration({ playback, since, count, seek }: NarrationProps) {
     observer.observe(current)
     return () => observer.disconnect()
   }, [count, playback])
+
   const paragraphs = playback.run.paragraphs.slice(Math.max(since, count - KEPT), count)
   const latest = paragraphs.at(-1)?.at
+  const contentOf = (one: Paragraph) => {
+    if (one.kind === 'table') return <pre>{plainTable(one.text)}</pre>
+    if (one.kind === 'log') {
+      return (
+        <pre>
+          <b>{one.host}</b> {one.text}
+        </pre>
+      )
+    }
+    return <Entry {...one} playback={playback} seek={seek} isLatest={one.at === latest} />
+  }
+
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard has to scroll the list
     <ol class="narration" ref={list} aria-label="What happens" tabIndex={0}>
@@ -44,15 +57,7 @@ export function Narration({ playback, since, count, seek }: NarrationProps) {
           key={`${count - paragraphs.length + i}`}
           class={`${one.kind}${i === paragraphs.length - 1 ? ' now' : ''}`}
         >
-          {one.kind === 'table' ? (
-            <pre>{plainTable(one.text)}</pre>
-          ) : one.kind === 'log' ? (
-            <pre>
-              <b>{one.host}</b> {one.text}
-            </pre>
-          ) : (
-            <Entry {...one} playback={playback} seek={seek} isLatest={one.at === latest} />
-          )}
+          {contentOf(one)}
         </li>
       ))}
     </ol>

@@ -6,12 +6,14 @@ export function OwnRun({ lab, branch }: { readonly lab: Lab; readonly branch: Br
   const { scene, playback } = branch
   const { own, violations } = playback.run
   if (own === null) return null
+
   const [violation] = violations
   const stages = [...new Set(own.checks.map(({ stage }) => stage))]
   const showFailure = (at: number) => {
     lab.clock.play(false)
     lab.clock.seek(playback.beatAt(at))
   }
+
   return (
     <section class="own-run" aria-label="Your program">
       <select

@@ -4,7 +4,7 @@
  * silences are compressed.
  */
 
-import type { Zxid } from '../../src/kernel/index.ts'
+import { ascending, type Zxid } from '../../src/kernel/index.ts'
 import type { FaultSnapshot, Packet, ServerSnapshot } from '../../src/simulator/index.ts'
 import type { Paragraph } from '../world/narration.ts'
 import {
@@ -72,8 +72,9 @@ export class Playback {
   constructor(run: RunData) {
     this.run = run
     this.whole = { ...run, at: 0 }
-    this.servers = run.hosts.filter((host) => /^s\d+$/.test(host)).sort((a, b) => (a < b ? -1 : 1))
+    this.servers = run.hosts.filter((host) => /^s\d+$/.test(host)).sort(ascending)
     this.clients = run.hosts.filter((host) => !/^s\d+$/.test(host))
+
     const { packets, snapshots, paragraphs, steps, ticks, skipped, until } = run
     const isShown = (at: number) => at <= until && !skipped.some(([a, b]) => at > a && at < b)
     const beginnings = [
@@ -90,17 +91,20 @@ export class Playback {
       ...snapshots.map(({ at }) => at),
     ]
     this.times = [...new Set([0, ...moments.filter(isShown), until])].toSorted((a, b) => a - b)
+
     this.beats = beatsOf(this.times)
     this.end = this.beats.at(-1) ?? 0
     this.start = this.beatAt(steps[0]?.at ?? 0)
     this.stops = [...new Set(beginnings.map((at) => this.beatAt(at)))]
       .filter((stop) => stop >= this.start)
       .toSorted((a, b) => a - b)
+
     for (const view of viewsOf(run)) {
       const own = this.views.get(view.host)
       if (own === undefined) this.views.set(view.host, [view])
       else own.push(view)
     }
+
     this.flights = packets.map((packet) => this.flightOf(packet))
     this.leaderships = this.leadershipsOf(snapshots)
     this.opening = this.openingOf()
@@ -179,7 +183,8 @@ export class Playback {
 
   /** What a client's card says: what its packets have shown, and what the script adds. */
   beliefOf(client: string, at: number): Pick<Belief, 'text' | 'tone'> | undefined {
-    const [belief, caption] = [this.knowledgeOf(client, at), this.captionOf(client, at)]
+    const belief = this.knowledgeOf(client, at)
+    const caption = this.captionOf(client, at)
     if (caption === undefined) return belief
     const text = [!caption.tone && belief?.text, ...caption.lines].filter(Boolean).join(', ')
     return { text, tone: caption.tone ?? belief?.tone ?? 'plain' }
@@ -379,7 +384,8 @@ function beatsOf(times: readonly number[]): number[] {
 
 /** The index of the last item at or before this moment, or -1. */
 function lastUpTo<T>(items: readonly T[], moment: number, momentOf: (item: T) => number): number {
-  let [low, high] = [0, items.length]
+  let low = 0
+  let high = items.length
   while (low < high) {
     const middle = (low + high) >> 1
     if (momentOf(items[middle] as T) <= moment) low = middle + 1
@@ -393,7 +399,9 @@ function between(from: readonly number[], to: readonly number[], value: number):
     0,
     lastUpTo(from, value, (one) => one),
   )
-  const [a = 0, b = a] = [from[i], from[i + 1]]
-  const [c = 0, d = c] = [to[i], to[i + 1]]
+  const a = from[i] ?? 0
+  const b = from[i + 1] ?? a
+  const c = to[i] ?? 0
+  const d = to[i + 1] ?? c
   return b === a ? c : c + ((Math.min(value, b) - a) / (b - a)) * (d - c)
 }

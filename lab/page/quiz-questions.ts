@@ -1,7 +1,6 @@
 /** Questions about what happens next. Their answers are not stored: they are read from the run. */
-import { counterOf } from '../../src/kernel/index.ts'
+import { ascending, counterOf, listOf } from '../../src/kernel/index.ts'
 import { numberOf } from '../world/entries.ts'
-import { listed } from './labels.ts'
 import type { Leadership, Playback } from './playback.ts'
 import { isInLog, type View } from './views.ts'
 
@@ -35,6 +34,7 @@ export function questionsOf(playback: Playback): Question[] {
     // A chapter that continues with a new ensemble has not lost a leader.
     const restarts = playback.run.stories.map(({ at }) => playback.beatAt(at))
     if (restarts.some((beat) => beat > leadership.from && beat <= next.from)) return []
+
     const times = {
       asked: leadership.to,
       elected: electedAfter(playback, leadership, next),
@@ -64,9 +64,7 @@ function aboutTheLeader(playback: Playback, { host, to }: Leadership, next: Lead
   const voters = snapshotsAt(playback, to).filter(
     (one) => one.role !== 'down' && one.role !== 'observing' && one.host !== host,
   )
-  const choices = [...new Set([...voters.map((one) => one.host), next.host])].toSorted((a, b) =>
-    a < b ? -1 : 1,
-  )
+  const choices = [...new Set([...voters.map((one) => one.host), next.host])].toSorted(ascending)
   const ends = snapshotsAt(playback, votedFor(playback, next))
     .filter((one) => choices.includes(one.host))
     .map(({ host: name, log }) =>
@@ -79,7 +77,7 @@ function aboutTheLeader(playback: Playback, { host, to }: Leadership, next: Lead
     title: 'Which server will lead next?',
     choices,
     answer: next.host,
-    because: `When they voted, ${listed(ends)}. ${ELECTION_RULE}`,
+    because: `When they voted, ${listOf(ends)}. ${ELECTION_RULE}`,
   }
 }
 
@@ -105,11 +103,13 @@ function aboutProposals(playback: Playback, leadership: Leadership, next: Leader
   const committed = lastCommitted(before)
   const open = [...new Set(before.flatMap(({ log }) => log))]
     .filter((zxid) => zxid > committed)
-    .toSorted((a, b) => (a < b ? -1 : 1))
+    .toSorted(ascending)
+
   const successor = playback.snapshotOf(next.host, playback.timeAt(next.from))
   const voters = before.filter(
     (one) => one.role !== 'observing' && !observers.includes(one.host),
   ).length
+
   return open.slice(0, 2).map((zxid) => {
     const holders = before.filter((one) => isInLog(one, zxid)).map((one) => one.host)
     const isHeldByMost = 2 * holders.length > voters
@@ -118,10 +118,11 @@ function aboutProposals(playback: Playback, leadership: Leadership, next: Leader
       : 'That is not a majority, so the write was not committed.'
     const survives = successor !== undefined && isInLog(successor, zxid)
     const what = `${numberOf(zxid)} (${transactions.get(zxid) ?? 'a transaction'})`
+
     return {
       text:
         `${host} is not the leader any more. It had proposed ${what}, which is in the log of ` +
-        `${listed(holders)}. ${reason} What happens to it?`,
+        `${listOf(holders)}. ${reason} What happens to it?`,
       title: `What happens to ${what}?`,
       choices: [SURVIVES, VANISHES],
       answer: survives ? SURVIVES : VANISHES,
@@ -152,10 +153,11 @@ function whyNotCommitted(
   const isHeard = (holder: string) =>
     acks.some(({ from, arrived, arrival }) => from === holder && arrived !== null && arrival <= to)
   const unheard = holders.filter((holder) => holder !== host && !isHeard(holder))
+
   if (acks.length === 0 || 2 * (holders.length - unheard.length) > voters)
     return 'But the leader was gone before it could commit the write.'
   const what = unheard.length === 1 ? 'acknowledgement' : 'acknowledgements'
-  return `But the ${what} of ${listed(unheard)} never reached the leader, so it could not commit.`
+  return `But the ${what} of ${listOf(unheard)} never reached the leader, so it could not commit.`
 }
 
 /** Asks about the last committed transaction, if a surviving server lacks it. */
@@ -167,6 +169,7 @@ function aboutCommitted(playback: Playback, { host, to }: Leadership, next: Lead
   const successor = playback.snapshotOf(next.host, playback.timeAt(next.from))
   // Counter 0 only marks the start of an epoch.
   if (counterOf(zxid) === 0n || without.length === 0 || successor === undefined) return []
+
   const { transactions } = playback.storyAt(playback.timeAt(to))
   const survives = isInLog(successor, zxid)
   const what = `${numberOf(zxid)} (${transactions.get(zxid) ?? 'a transaction'})`
@@ -174,7 +177,7 @@ function aboutCommitted(playback: Playback, { host, to }: Leadership, next: Lead
     {
       text:
         `${host} is not the leader any more. It had committed ${what}, which never reached ` +
-        `${listed(without)}. What happens to this write?`,
+        `${listOf(without)}. What happens to this write?`,
       title: `What happens to ${what}?`,
       choices: [SURVIVES, VANISHES],
       answer: survives ? SURVIVES : VANISHES,

@@ -19,6 +19,7 @@ export function Share({
   const [isCopied, setCopied] = useState(false)
   const address = addressOf(scene)
   useEffect(() => setFingerprint(null), [address, until])
+
   const branch = async () => {
     setFingerprint(null)
     setFingerprint(await ask<'fingerprint'>({ kind: 'fingerprint', address, until }))
@@ -29,6 +30,7 @@ export function Share({
     await navigator.clipboard?.writeText(here).catch(() => undefined)
     setCopied(true)
   }
+
   return (
     <details class="share">
       <summary>Share this run</summary>

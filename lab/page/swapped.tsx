@@ -3,8 +3,8 @@
  */
 import { SWAPPED } from 'virtual:source-links'
 import { useState } from 'preact/hooks'
+import { listOf } from '../../src/kernel/index.ts'
 import { addressOf, OPENING, type Scene } from '../world/scene.ts'
-import { listed } from './labels.ts'
 import type { Playback } from './playback.ts'
 import { ask } from './worker-client.ts'
 
@@ -31,6 +31,7 @@ export function Swapped({ scene, playback, open }: SwappedProps) {
     if (typeof seed === 'bigint') return open({ ...storm, seed })
     setFound(seed ?? `All invariants hold in ${SEEDS} storms, from seed ${first} on.`)
   }
+
   const { servers } = playback
   const yours = servers.filter(
     (host) => scene.yours.length === 0 || scene.yours.includes(numberIn(host)),
@@ -39,14 +40,10 @@ export function Swapped({ scene, playback, open }: SwappedProps) {
     const next = servers.filter((one) => yours.includes(one) !== (one === host))
     void open({ ...scene, yours: next.length === servers.length ? [] : next.map(numberIn) })
   }
+
   return (
     <p class="swapped">
-      {yours.length === servers.length
-        ? 'All servers run'
-        : yours.length === 0
-          ? 'No server here runs'
-          : `Only ${listed(yours)} ${yours.length === 1 ? 'runs' : 'run'}`}{' '}
-      your {SWAPPED.join(', ')}.{' '}
+      {whoRuns(yours, servers)} your {SWAPPED.join(', ')}.{' '}
       {playback.run.live && (
         <span role="group" aria-label="Servers that run your code">
           {servers.map((host) => (
@@ -68,6 +65,12 @@ export function Swapped({ scene, playback, open }: SwappedProps) {
       <span role="status">{found}</span>
     </p>
   )
+}
+
+function whoRuns(yours: readonly string[], servers: readonly string[]): string {
+  if (yours.length === servers.length) return 'All servers run'
+  if (yours.length === 0) return 'No server here runs'
+  return `Only ${listOf(yours)} ${yours.length === 1 ? 'runs' : 'run'}`
 }
 
 /** 3 for `s3`. */

@@ -88,7 +88,8 @@ export function Terms({
         const meaning = meaningAt(parts, i)
         if (meaning !== undefined) {
           // Keep adjacent punctuation on the term's line.
-          const [before, after] = [/\S*$/.exec(parts[i - 1] ?? ''), /^\S*/.exec(parts[i + 1] ?? '')]
+          const before = /\S*$/.exec(parts[i - 1] ?? '')
+          const after = /^\S*/.exec(parts[i + 1] ?? '')
           return (
             <span key={`${i} ${part}`} class="whole">
               {meaningAt(parts, i - 2) !== undefined && !/\s/.test(parts[i - 1] ?? '')
@@ -125,6 +126,7 @@ function Term({
 }) {
   const id = useId()
   const bubble = useRef<HTMLSpanElement>(null)
+
   // Hovering has already opened the popover, so the click must not close it.
   const isPointedAt = useRef(false)
   const point = (event: PointerEvent, isThere: boolean) => {
@@ -132,6 +134,7 @@ function Term({
     isPointedAt.current = isThere
     bubble.current?.togglePopover(isThere)
   }
+
   return (
     <>
       <button

@@ -18,15 +18,18 @@ export function Timeline({ playback, beat, actions, hidesFuture, seek }: Timelin
   const leaderships = playback.leaderships
     .filter(({ to }) => to > start)
     .map((leadership) => ({ ...leadership, from: Math.max(start, leadership.from) }))
+
   const part = (length: number) => `${((100 * length) / (end - start || 1)).toFixed(3)}%`
   const share = (one: number) => part(one - start)
   const place = (at: number) => ({ left: share(playback.beatAt(at)) })
   const at = playback.timeAt(beat)
+
   const seen = useRef({ playback, beat })
   seen.current = {
     playback,
     beat: seen.current.playback === playback ? Math.max(seen.current.beat, beat) : beat,
   }
+
   const leaders = useMemo(
     () =>
       leaderships.map(({ host, epoch, from, to }) => (
@@ -38,6 +41,7 @@ export function Timeline({ playback, beat, actions, hidesFuture, seek }: Timelin
       )),
     [playback],
   )
+
   const marks = useMemo(
     () => (
       <>
@@ -69,6 +73,7 @@ export function Timeline({ playback, beat, actions, hidesFuture, seek }: Timelin
     ),
     [playback, actions],
   )
+
   return (
     <div class="timeline">
       <div class="track" aria-hidden="true">

@@ -34,57 +34,22 @@ export interface Lab {
 }
 
 export function useLab(): Lab {
-  const [branches, setBranches] = useState<readonly Branch[]>([])
-  const [number, setNumber] = useState(0)
-  const [isBusy, setBusy] = useState(true)
-  const [error, setError] = useState<string | null>(null)
+  const { branches, setBranches, number, setNumber, clock, isBusy, error, setError, load } =
+    useBranches()
   const branch = branches[number]
-  const clock = useClock(
-    (from, to) => (branch === undefined ? from : stopWithin(branch, from, to)),
-    branch?.playback.end ?? 0,
-    IS_FRONT ? 2 : 1,
-  )
-
-  /** Records a scene as the branch at this index. `moment` chooses the beat to show. */
-  const load = async (
-    scene: Scene,
-    until: number,
-    place: number,
-    moment: (playback: Playback) => number,
-  ): Promise<Playback | null> => {
-    setBusy(true)
-    try {
-      const run = await ask<'run'>({ kind: 'run', address: addressOf(scene), until })
-      // The front page has no use for the spare observer.
-      const hosts = run.hosts.filter((host) => !IS_FRONT || !run.observers.includes(host))
-      const playback = new Playback({ ...run, hosts })
-      setBranches((before) => [
-        ...before.slice(0, place),
-        { scene, playback, until: run.until },
-        ...before.slice(place + 1),
-      ])
-      setNumber(place)
-      clock.seek(moment(playback))
-      history.replaceState(null, '', `?${addressOf(scene)}${MODE_PARAMETERS}`)
-      return playback
-    } catch (reason) {
-      setError(messageOf(reason))
-      return null
-    } finally {
-      setBusy(false)
-    }
-  }
 
   const open = async (scene: Scene, moment = openingOf, from?: number) => {
     clock.play(false)
     setBranches([])
     setError(null)
+
     // If the scene cannot be played, show the sandbox beside the error. A reader's file or edit
     // keeps its address, so that it can be tried again.
     const isReaders = scene.play === STORY_FILE.play || IS_TRIAL || editedPaths().length > 0
     const playback =
       (await load(scene, (from ?? 0) + CHUNK, 0, moment)) ??
       (scene === OPENING || isReaders ? null : await load(OPENING, CHUNK, 0, openingOf))
+
     // A directed scene, an own run and a shared moment wait for the reader.
     const waits = playback?.run.steps.length !== 0 || playback.run.own || from !== undefined
     if (!waits && !isStill()) clock.play(true)
@@ -96,6 +61,7 @@ export function useLab(): Lab {
     const now = Math.round(branch.playback.timeAt(clock.current()) * 1000) / 1000
     if (!branch.playback.storyAt(now).live)
       return setError('This part of the run has no ensemble. Move to a part that shows logs.')
+
     const actions = untimed.map((action) => ({ at: now, ...action }) as Scene['actions'][number])
     const next = withActions(branch.scene, actions)
     const at = Math.min(now, actions[0]?.at ?? now)
@@ -113,6 +79,7 @@ export function useLab(): Lab {
     setError(null)
     const at = branch.playback.timeAt(clock.current())
     const actions = branch.scene.actions.filter((_, i) => i !== index)
+
     const undisturbed = branches.findIndex(({ scene }) => scene.actions.length === 0)
     if (actions.length === 0 && undisturbed >= 0) {
       // Without actions, this branch equals the undisturbed one.
@@ -125,7 +92,8 @@ export function useLab(): Lab {
   }
 
   const compare = (other: number) => {
-    const [from, to] = [branch, branches[other]]
+    const from = branch
+    const to = branches[other]
     if (from === undefined || to === undefined) return
     setNumber(other)
     clock.seek(to.playback.beatAt(from.playback.timeAt(clock.current())))
@@ -155,6 +123,53 @@ export function useLab(): Lab {
   }, [isShort, isBusy])
 
   return { branches, number, clock, isBusy, error, open: navigate, act, undo, compare }
+}
+
+/** The recorded branches, and the clock that plays the current one. */
+function useBranches() {
+  const [branches, setBranches] = useState<readonly Branch[]>([])
+  const [number, setNumber] = useState(0)
+  const [isBusy, setBusy] = useState(true)
+  const [error, setError] = useState<string | null>(null)
+  const branch = branches[number]
+  const clock = useClock(
+    (from, to) => (branch === undefined ? from : stopWithin(branch, from, to)),
+    branch?.playback.end ?? 0,
+    IS_FRONT ? 2 : 1,
+  )
+
+  /** Records a scene as the branch at this index. `moment` chooses the beat to show. */
+  const load = async (
+    scene: Scene,
+    until: number,
+    place: number,
+    moment: (playback: Playback) => number,
+  ): Promise<Playback | null> => {
+    setBusy(true)
+    try {
+      const run = await ask<'run'>({ kind: 'run', address: addressOf(scene), until })
+      // The front page has no use for the spare observer.
+      const hosts = run.hosts.filter((host) => !IS_FRONT || !run.observers.includes(host))
+      const playback = new Playback({ ...run, hosts })
+
+      setBranches((before) => [
+        ...before.slice(0, place),
+        { scene, playback, until: run.until },
+        ...before.slice(place + 1),
+      ])
+      setNumber(place)
+      clock.seek(moment(playback))
+      history.replaceState(null, '', `?${addressOf(scene)}${MODE_PARAMETERS}`)
+      return playback
+    } catch (reason) {
+      setError(messageOf(reason))
+      return null
+    } finally {
+      setBusy(false)
+    }
+  }
+
+  return { branches, setBranches, number, setNumber, clock, isBusy, error, setError, load }
 }
 
 /** Opens the page's address at the start, after Back, and when the reader runs other edits. */

@@ -28,16 +28,19 @@ export function viewsOf({ snapshots, own, stories }: RunData): View[] {
       commits = new Map()
       latest.clear()
     }
+
     // In a student's run, the kit reports what is committed, on any server.
     if (own || (serving && (role === 'leading' || role === 'alone')))
       commits = withCommitsOf(snapshot, commits)
     // A read-only server serves while it looks for a leader.
     const settled = serving && role !== 'looking' ? applied : lastCommitOn(snapshot, commits)
+
     const before = latest.get(host)
     const isSynchronizing = !serving && before?.serving === false
     const copied = log.filter(
       (zxid) => before?.copied.includes(zxid) || (isSynchronizing && !isInLog(before, zxid)),
     )
+
     const view = { ...snapshot, commits, settled, copied }
     latest.set(host, view)
     return view

@@ -60,6 +60,7 @@ function newWorker(): Worker {
   const made = needsEditingWorker()
     ? new Worker(EDITING_WORKER, { type: 'module' })
     : new Worker(new URL('../world/worker.ts', import.meta.url), { type: 'module' })
+
   type Message = { id: number } & (Reply | { hasStarted: true })
   let timer: number | undefined
   made.addEventListener('message', ({ data }: MessageEvent<Message>) => {
@@ -69,11 +70,13 @@ function newWorker(): Worker {
       timer = limit(data.id, EDITED_RUN_TIMEOUT)
       return
     }
+
     const one = waiting.get(data.id)
     waiting.delete(data.id)
     if ('error' in data) one?.reject(new Error(data.error))
     else one?.resolve(data.answer as never)
   })
+
   made.addEventListener('error', (event) => {
     if (!(event instanceof ErrorEvent))
       stop('The simulator cannot be loaded. Check your connection, and try again.')

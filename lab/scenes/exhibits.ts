@@ -73,15 +73,18 @@ const keptTail: ExhibitStory = {
     const app = await sim.client('theatre', at(sim, 3))
     await app.create('/seat-1', { data: 'Ada' })
     await sim.sleep(50)
+
     s3.partition()
     void outcomeOf(app.create('/seat-2', { data: 'Ben' }))
     await sim.sleep(50)
     s3.powerOff()
     await sim.sleep(3000)
     say('s3 had logged seat 2, and the new leader lacks that sale. s3 will return.', 'log s3 Ben')
+
     sim.heal()
     s3.start()
     await sim.sleep(1500)
+
     if (s3.dataOf('/seat-2') === null)
       return say('s3 has dropped seat 2, and all trees are equal.', 'log s3 Ben')
     say('s3 serves a sale that was never committed, and that no other server has.', 'log s3 Ben')
@@ -101,14 +104,17 @@ const voteById: ExhibitStory = {
   async script(sim, { say, quietly, trace }) {
     const app = await sim.client('theatre', at(sim, 3))
     await sim.sleep(50)
+
     sim.server(2).kill()
     await app.create('/seat-1', { data: 'Ada' })
     await sim.sleep(50)
     say('Seat 1 is sold without it. Next, the leader s3 fails, and s2 comes back.', 'log s2')
+
     sim.server(3).kill()
     sim.server(2).start()
     await sim.sleep(300)
     await quietly(() => sim.sleep(20_000))
+
     if (sim.currentLeader)
       return say(`${sim.currentLeader} has won, and s2 has copied the sale.`, 'log s2')
     say('s2 wins by its id, finds that s1 has a longer log, gives up, and wins again.', 'log s2')
@@ -128,6 +134,7 @@ const localSync: ExhibitStory = {
     const board = await sim.client('board', at(sim, 1))
     await app.create('/free', { data: '40' })
     await sim.serving()
+
     sim.cut(sim.server(3), sim.server(1))
     await app.setData('/free', '39')
     await sim.sleep(20)
@@ -136,6 +143,7 @@ const localSync: ExhibitStory = {
         'sends a sync and then reads.',
       'tree s1 /free',
     )
+
     const read = board.sync('/free').then(() => board.getData('/free'))
     const reply = await Promise.race([read, sim.sleep(200)])
     if (!reply) return say('The board waits until s1 has caught up.', 'board')

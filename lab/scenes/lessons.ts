@@ -24,9 +24,11 @@ const agreed: LabStory = {
       's3',
     )
     await sell('/seat-1', 'Ada')
+
     sim.server(1).slowDisk(10_000)
     const choices = ['One', 'Two', 'All three']
     ask('The theatre sells seat 2. On how many disks is it when the reply arrives?', choices, 's1')
+
     await sell('/seat-2', 'Ben')
     answer(
       choices[disksWith(sim, '/seat-2') - 1]!,
@@ -45,16 +47,19 @@ const vanishes: LabStory = {
     const s3 = sim.server(3)
     const sell = await theatre(sim)
     await sell('/seat-1', 'Ada')
+
     s3.partition()
     say('No server has noticed yet. The theatre asks s3 to sell seat 2 to Ben.', 'side s3')
     void sell('/seat-2', 'Ben')
     await sim.until(() => s3.hasLogged('/seat-2'))
+
     s3.powerOff()
     ask(
       'The sale reached only the disk of s3, which will come back later. What happens to the sale?',
       [SURVIVES, VANISHES],
       'log s3 Ben',
     )
+
     await sim.serving()
     sim.heal()
     s3.start()
@@ -73,12 +78,15 @@ const stays: LabStory = {
     'A committed write cannot vanish. A majority elects the next leader, and any two majorities ' +
     'share a server. So at least one voter has the write.',
   async script(sim, { say, ask, answer }) {
-    const [s2, s3] = [sim.server(2), sim.server(3)]
+    const s2 = sim.server(2)
+    const s3 = sim.server(3)
     const sell = await theatre(sim)
     await sell('/seat-1', 'Ada')
+
     sim.cut(s3, s2)
     say('Seat 1 was sold before that. Now the theatre sells seat 2 to Ben.', 'link s2 s3')
     await sell('/seat-2', 'Ben')
+
     s3.powerOff()
     ask(
       's3 and s1 had the sale on disk, so the theatre got its reply. ' +
@@ -86,6 +94,7 @@ const stays: LabStory = {
       [SURVIVES, VANISHES],
       'log s2',
     )
+
     const leader = await sim.serving()
     answer(
       s2.dataOf('/seat-2') === null ? VANISHES : SURVIVES,
@@ -102,14 +111,18 @@ const split: LabStory = {
     'There is at most one majority.',
   servers: 5,
   async script(sim, { say, ask, answer, quietly }) {
-    const [s3, s4, s5] = [sim.server(3), sim.server(4), sim.server(5)]
+    const s3 = sim.server(3)
+    const s4 = sim.server(4)
+    const s5 = sim.server(5)
     const winners: string[] = []
     const buy = async (zk: ZooKeeper, data: string) => {
       if ((await outcomeOf(zk.create('/seat-1', { data }))) === 'ok') winners.push(data)
     }
+
     const ada = await sim.client('Ada', at(sim, 5))
     await sim.sleep(1000 - (sim.now % 1000))
     say('Five servers, and s5 leads. The network is about to split them: two against three.', 's5')
+
     // From this point in the leader's tick, its followers give up some 200 ms before it does.
     await sim.sleep(300)
     sim.partition(s4, s5)
@@ -120,6 +133,7 @@ const split: LabStory = {
         'nothing from their leader, and after two seconds they give up on it.',
       'log * Ada',
     )
+
     await sim.until(() => s3.mode === 'leader' && s5.mode === 'leader')
     const ben = await quietly(() => sim.client('Ben', at(sim, 3)))
     ask(
@@ -128,6 +142,7 @@ const split: LabStory = {
       ['Ada', 'Ben', 'Both'],
       'leaders',
     )
+
     await buy(ben, 'Ben')
     await sim.sleep(15)
     answer(
@@ -136,6 +151,7 @@ const split: LabStory = {
         'stays a proposal.',
       'log * Ben',
     )
+
     await quietly(() => sim.until(() => s4.mode === null && s5.mode === null))
     sim.heal()
     await quietly(() => sim.serving())

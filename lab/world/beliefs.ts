@@ -42,15 +42,19 @@ export function beliefsOf(packets: readonly Packet[], endings: readonly Ending[]
   const writes: Write[] = []
   const names = packets.filter(({ name }) => name === 'CONNECT').map(({ from }) => from)
   const clients = new Map(names.map((name) => [name, new Client(name, writes)]))
+
   const changes = packets.flatMap((packet) => {
-    const [sender, receiver] = [clients.get(packet.from), clients.get(packet.to)]
+    const sender = clients.get(packet.from)
+    const receiver = clients.get(packet.to)
     if (sender) return { at: packet.sent, client: sender, apply: () => sender.sent(packet) }
     if (!receiver || packet.arrived === null) return []
     return { at: packet.arrived, client: receiver, apply: () => receiver.received(packet) }
   })
-  for (const ending of endings)
+  for (const ending of endings) {
     for (const client of clients.values())
       changes.push({ at: ending.at, client, apply: () => client.ended(ending) })
+  }
+
   return changes
     .sort((a, b) => a.at - b.at)
     .flatMap(({ at, client, apply }) => {
@@ -102,12 +106,14 @@ class Client {
       this.server ||= to
       this.attempt = connection
     }
+
     if (record?.kind !== 'request') return
     const operations = record.parts ?? [record]
     const inLine = operations.find(
       ({ mode, path }) => mode === 'EPHEMERAL_SEQUENTIAL' && path?.endsWith('-lock-'),
     )
     this.contender = inLine?.path?.split('/').at(-1) ?? this.contender
+
     // The holder of a lock sends heartbeats, which would hide that it holds the lock.
     const isHeartbeat = this.holds === LOCK && operations.every(({ op }) => op === 'check')
     if (record.op in VERBS && !isHeartbeat) this.pending.set(record.xid, { ...record, from, sent })
@@ -120,10 +126,12 @@ class Client {
       if (request) this.result = this.resultOf(request, record, arrived!)
     }
     if (record?.kind === 'expired') this.result = bad('its session has expired')
-    if (record?.kind === 'event')
+    if (record?.kind === 'event') {
       this.result = plain(
         `got ${++this.events} event${this.events > 1 ? 's' : ''} for ${shortPath(record.path)}`,
       )
+    }
+
     if (record?.kind !== 'connected') return
     const sessionId = formatId(record.sessionId)
     if (sessionId !== this.session) {
@@ -160,6 +168,7 @@ class Client {
     if (error) return bad(`${error}: ${purposeOf(request)}`)
     // A contender looks at the znode before its own.
     if (watch && /lock[-_]+\d+$/.test(full)) return this.result
+
     switch (VERBS[request.op]) {
       case 'create': {
         const sale = saleOf(request)

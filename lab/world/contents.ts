@@ -1,5 +1,5 @@
 /** Reads a server's znodes, watches and session deadlines, for the panels below the stage. */
-import { formatId, fromUtf8 } from '../../src/kernel/index.ts'
+import { ascending, formatId, fromUtf8 } from '../../src/kernel/index.ts'
 import { Peer } from '../../src/peer/index.ts'
 import type { Ensemble, Packet } from '../../src/simulator/index.ts'
 import { numberOf } from './entries.ts'
@@ -13,6 +13,7 @@ export function contentsOf(ensemble: Ensemble, host: string): Omit<Contents, 'at
   const { world } = ensemble
   const server = ensemble.member(host)?.server
   if (!(server instanceof Peer)) return { host, znodes: [], sessions: [] }
+
   const { lists } = server.describe()
   const watches = new Map(lists.watches().byPath)
   const znodes: Znode[] = []
@@ -29,7 +30,8 @@ export function contentsOf(ensemble: Ensemble, host: string): Omit<Contents, 'at
       watchers: (watches.get(path) ?? []).map(formatId),
     })
   }
-  znodes.sort((a, b) => (a.path < b.path ? -1 : 1))
+  znodes.sort((a, b) => ascending(a.path, b.path))
+
   // Deadlines are on the server's own clock.
   const offset = world.now - world.clockOf(host).now(world.now).elapsed
   const timeouts = new Map(lists.globalSessions())
@@ -40,6 +42,7 @@ export function contentsOf(ensemble: Ensemble, host: string): Omit<Contents, 'at
       deadline: Math.round((deadline + offset) / 50) * 50,
     })),
   )
+
   return { host, znodes, sessions }
 }
 

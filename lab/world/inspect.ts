@@ -18,6 +18,7 @@ export function inspect({ open, camera, now }: Recorder, host: string): Inspecti
   const disk = ensemble?.world.has(host) ? ensemble.world.diskOf(host).list() : []
   if (ensemble === undefined || !(server instanceof Peer))
     return { tree: [], sessions: [], watches: [], disk }
+
   const { lists } = server.describe()
   return {
     tree: withNames([{ at: now, ...contentsOf(ensemble, host) }], camera.packets)[0]!.znodes,

@@ -1,8 +1,8 @@
 /** The narration beside the stage, in order of time. */
 import { SCRIPT_HOST, type ScriptEvent } from '../../chapters/support/demo.ts'
 import type { RenderOptions } from '../../chapters/support/render.ts'
-import type { TraceRecord } from '../../src/kernel/index.ts'
-import { type Action, formatAction, listOf } from '../../src/simulator/index.ts'
+import { ascending, listOf, type TraceRecord } from '../../src/kernel/index.ts'
+import { type Action, formatAction } from '../../src/simulator/index.ts'
 
 /** One paragraph of the narration. */
 export interface Paragraph {
@@ -55,7 +55,7 @@ export function summaryOf(faults: readonly string[]): string {
     })
     .replace(/\bs\d (loses power|is \w+)\.(?: s\d \1\.)+/g, (all, verb: string) => {
       const plural = verb.replace('loses', 'lose').replace('is ', 'are ')
-      return `${listOf(all.match(/s\d/g)!.sort((a, b) => (a < b ? -1 : 1)))} ${plural}.`
+      return `${listOf(all.match(/s\d/g)!.sort(ascending))} ${plural}.`
     })
 }
 

@@ -30,10 +30,12 @@ function runDataOf({ stage, checks, recording }: OwnRun): RunData {
     from: placeOf(packet.from),
     to: placeOf(packet.to),
   }))
+
   const entries = Array.from(
     contents,
     ([zxid, hex]) => [zxid, entryOf(decodeTransaction(fromHex(hex)).txn)] as const,
   )
+
   const paragraphs = lines.map(({ at, from, kind, text }): Paragraph => {
     const shown = kind === 'fault' || kind === 'log' ? kind : 'note'
     return {
@@ -44,6 +46,7 @@ function runDataOf({ stage, checks, recording }: OwnRun): RunData {
       text: shown === 'note' ? `${from} ${text}` : text,
     }
   })
+
   const sentence = breach?.seen.join(' ') ?? ''
   return {
     ...EMPTY_RUN,

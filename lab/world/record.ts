@@ -86,6 +86,7 @@ async function recordExhibit(
   const finding = found[exhibit.name]
   if (finding === undefined)
     throw new AddressError(`play=${scene.play}: the museum does not know a run that shows this bug`)
+
   const { clients, pace, duration, faults } = finding.small
   const options = { ...searchOptions(exhibit, BigInt(finding.seed)), clients, pace, duration }
   const simulation = { options, createServer: serverOf(exhibit, scene), faults }
@@ -126,6 +127,7 @@ async function recordSimulation(
     })
   }
   const onStep = tracing(recorder, lines)
+
   let result: ReturnType<typeof runEnsemble> | undefined
   try {
     result = runEnsemble(options, createServer, { ...(faults && { faults }), onOpen, onStep })
@@ -133,12 +135,14 @@ async function recordSimulation(
     if (!(error instanceof TakenOver)) throw error
     await recorder.perform(scene.actions, halt ?? until)
   }
+
   for (const { checker, outcome, sentence, evidence } of result?.verdicts ?? []) {
     if (outcome !== 'violated' || recorder.camera.broken.some((one) => one.checker === checker))
       continue
     recorder.camera.broken.push({ at: recorder.now, checker, sentence, evidence })
   }
   for (const fault of result?.faults ?? faults ?? []) recorder.fault(fault.at, formatFault(fault))
+
   const hosts = [
     ...namesOf('c', options.clients),
     ...namesOf('s', options.servers + options.observers),
@@ -161,15 +165,18 @@ async function recordSandbox(scene: Scene, until: Millis, halt?: Millis): Promis
     sessionTimeout: 4000,
   })
   const ensemble = new Ensemble(options, createPeer)
+
   const recorder = new Recorder({ notes: NOTES })
   const lines = [traceHeaderToJson(scene.seed, { ...options })]
   recorder.opened(ensemble)
   ensemble.world.onStep = tracing(recorder, lines)
+
   const starts = namesOf('s', servers).map(
     (server, i): Action => ({ at: 10 * i, do: 'start', server }),
   )
   const planned = [...starts, ...salesUntil(end)]
   await recorder.perform(scene.actions, end, planned)
+
   const run = runDataOf(recorder, isNotKeepAlive, {
     hosts: [...clientsOf([...planned, ...scene.actions]), ...namesOf('s', servers + 1)],
     endless: true,

@@ -44,12 +44,14 @@ export function runDataOf(
 
 function ensembleOf({ open, base, camera, contents, endings }: Recorder): Partial<RunData> {
   if (open === null) return {}
+
   const { servers, observers } = open.ensemble.options
   const { byZxid, reconfiguredAt, sessionEnds } = open.entries
   const names = open.ensemble.members.map(({ name }) => name)
   // The lab does not follow a reconfiguration, and would rather show no count than a wrong one.
   const later = reconfiguredAt === null ? [] : [{ at: base + reconfiguredAt, hosts: [] }]
   const sessions = Array.from(sessionEnds, ([id, at]) => ({ at: base + at, session: formatId(id) }))
+
   return {
     snapshots: camera.pictures,
     violations: camera.broken,

@@ -54,6 +54,7 @@ export function sceneAt(address: string): Scene {
   const seed = parts.get('seed') ?? String(OPENING.seed)
   const servers = Number(parts.get('servers') ?? 0)
   const play = parts.get('play') ?? OPENING.play
+
   if (!/^\d{1,18}$/.test(seed)) throw new AddressError(`seed=${seed}: it must be a whole number`)
   if (![0, 1, 2, 3, 4, 5, 6, 7].includes(servers))
     throw new AddressError(`servers=${parts.get('servers')}: it must be a number from 1 to 7`)
@@ -62,6 +63,7 @@ export function sceneAt(address: string): Scene {
   const yours = parts.get('yours') ?? ''
   if (!/^(\d(,\d)*)?$/.test(yours))
     throw new AddressError(`yours=${yours}: it must be numbers of servers, such as 1,3`)
+
   return {
     play,
     seed: BigInt(seed),

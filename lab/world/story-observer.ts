@@ -81,6 +81,7 @@ export class StoryObserver implements Observer {
     const isShown = this.isDirected && this.hidden.length === 0
     const faults = () => summaryOf(this.faultsSinceStep.splice(0))
     this.lastSaid = at
+
     switch (event.kind) {
       case 'aside':
         if (isShown && event.step) steps.push({ at, text, faults: faults(), ...event.step })

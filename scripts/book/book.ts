@@ -93,7 +93,8 @@ function faultsOf(
 /** Returns how a quotation differs from its source, or null. */
 function differenceOf(quotation: Quotation, sources: Sources): string | null {
   try {
-    const [is, printed] = [quoted(quotation, sources).split('\n'), quotation.body.split('\n')]
+    const is = quoted(quotation, sources).split('\n')
+    const printed = quotation.body.split('\n')
     const at = is.findIndex((line, i) => line !== printed[i])
     if (at < 0 && is.length === printed.length) return null
     return (

@@ -81,6 +81,7 @@ export class Outputs {
       this.idle.push(player)
       return
     }
+
     const died = () =>
       job.done({ status: 1, stdout: '', stderr: 'the process that played it has ended' })
     player.once('exit', died).once('message', (played: Played) => {

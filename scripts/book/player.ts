@@ -33,6 +33,7 @@ async function play({ file, args }: Request): Promise<Played> {
   const restore = [capture('stdout', printed), capture('stderr', printed), exitThrows()]
   process.argv = [process.execPath, 'player', ...args]
   process.exitCode = 0
+
   try {
     await runChapter((await import(pathToFileURL(file).href)).default)
   } catch (error) {
@@ -40,6 +41,7 @@ async function play({ file, args }: Request): Promise<Played> {
   } finally {
     for (const undo of restore) undo()
   }
+
   const status = Number(process.exitCode)
   process.exitCode = 0
   return { status, ...printed }

@@ -1,5 +1,6 @@
 /** The diagram of the source's layers: which folder imports which. */
 
+import { ascending } from '../../src/kernel/index.ts'
 import { importsBetween } from '../../tools/import-rules.ts'
 import { sources } from '../../tools/source.ts'
 import type { Drawing } from './drawing.ts'
@@ -22,14 +23,10 @@ function layers(all: ReturnType<typeof importsBetween>): string {
       .filter(([to]) => !valuesOf(from).some((other) => other !== to && reaches(other, to)))
       .map(([to, what]) => `  ${boxOf(from)} ${what === 'values' ? '-->' : '-.->'} ${boxOf(to)}`),
   )
-  return ['flowchart TD', ...lines.sort(order), ''].join('\n')
+  return ['flowchart TD', ...lines.sort(ascending), ''].join('\n')
 }
 
 function boxOf(folder: string): string {
   const title = folder === '' ? 'the package' : folder
   return `${title.replace(/\W/g, '_')}["${title}"]`
-}
-
-function order(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }

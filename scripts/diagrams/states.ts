@@ -82,14 +82,17 @@ function isolateLeader(phase: string, seen: Seen): void {
       const role = (server as Peer | null)?.role
       return role instanceof Leading && role.machine.zabState === phase
     })
+
   ensemble.start()
   world.runWhile(() => leader() === undefined, SETTLE_TIME)
+
   const isolated = leader()?.name ?? ''
   for (const { name } of members) {
     world.network.block(name, isolated)
     world.network.block(isolated, name)
   }
   world.runUntil(world.now + SETTLE_TIME)
+
   world.network.heal()
   world.runUntil(world.now + SETTLE_TIME)
 }

@@ -72,28 +72,31 @@ async function frames(lab: LabInBrowser, times: number): Promise<Figure[]> {
     (await session.send('Performance.getMetrics')).metrics.find(
       ({ name }) => name === 'TaskDuration',
     )?.value ?? 0
-  const [found, work]: number[][] = [[], []]
+
+  const found: number[] = []
+  const work: number[] = []
   for (let time = 0; time < times; time++) {
     await page.getByRole('button', { name: 'Play', exact: true }).click()
     const before = await worked()
     const rate = await page.evaluate<number>(COUNT_FRAMES)
-    found?.push(rate)
-    work?.push((1000 * ((await worked()) - before)) / (3 * rate))
+    found.push(rate)
+    work.push((1000 * ((await worked()) - before)) / (3 * rate))
     await page.getByRole('button', { name: 'Pause', exact: true }).click()
   }
   await page.close()
+
   return [
     {
       what: 'Frames a second, five servers under load',
       target: 'at least 50',
       unit: '  ',
-      found: found ?? [],
+      found,
     },
     {
       what: 'Processor time of the page for one frame',
       target: 'at most 20',
       unit: 'ms',
-      found: work ?? [],
+      found: work,
     },
   ]
 }
@@ -102,12 +105,14 @@ async function steppingBack(lab: LabInBrowser, times: number): Promise<Figure[]>
   const page = await lab.page(MINUTE)
   const back: number[] = []
   for (let time = 0; time < times; time++) back.push(await page.evaluate<number>(STEP_BACK))
+
   // After an action the whole run is played again from its seed, 65 virtual seconds of it.
   const begun = performance.now()
   await page.getByRole('button', { name: 'Kill the leader' }).click()
   await page.getByRole('button', { name: 'Undo: kill leader' }).waitFor()
   const action = performance.now() - begun
   await page.close()
+
   return [
     {
       what: 'One event back, at the end of 60 virtual seconds',

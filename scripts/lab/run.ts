@@ -39,6 +39,7 @@ async function linesOf(
   until: number,
 ): Promise<string[]> {
   const { run, trace } = await record(sceneAt(address), until)
+
   const steps = run.steps.map(({ at, text, answer }) => ({
     at,
     kind: 'aside',
@@ -48,13 +49,12 @@ async function linesOf(
   const paragraphs = [...run.paragraphs, ...steps]
     .sort((a, b) => a.at - b.at)
     .map(({ at, kind, host, text }) => {
+      if (kind === 'heading') return `\n── ${text}`
+      if (kind === 'table') return text
       const time = run.live ? `${(at / 1000).toFixed(4).padStart(9)} ` : ''
-      return kind === 'heading'
-        ? `\n── ${text}`
-        : kind === 'table'
-          ? text
-          : `${time}${host === '' ? '' : `${host}  `}${text}`
+      return `${time}${host === '' ? '' : `${host}  `}${text}`
     })
+
   const broken = run.violations.map(
     ({ checker, sentence }) => `An invariant is violated: ${checker}: ${sentence}`,
   )

@@ -85,16 +85,19 @@ async function respond(
     response.writeHead(400, { 'content-type': PLAIN }).end('This is not a valid address.\n')
     return
   }
+
   const file = (path.endsWith('/') ? `${path}index.html` : path).slice(base.length)
   const body = path.startsWith(base) ? await pages(file) : null
-  if (body !== null)
+  if (body !== null) {
     response.writeHead(200, { 'content-type': TYPES[extname(file)] ?? PLAIN }).end(body)
-  else if (
+  } else if (
     ['/', '/index.html', `${base}${home}`.slice(0, -1)].includes(path) &&
     base + home !== '/'
-  )
+  ) {
     response.writeHead(302, { location: `${base}${home}` }).end()
-  else response.writeHead(404, { 'content-type': PLAIN }).end(`There is no page ${path}.\n`)
+  } else {
+    response.writeHead(404, { 'content-type': PLAIN }).end(`There is no page ${path}.\n`)
+  }
 }
 
 /** The decoded path of a URL without `..`; null if it is malformed. */

@@ -241,14 +241,17 @@ async function aborting(
 ): Promise<void> {
   const server = sim.server(1)
   const operator = await sim.client('operator')
+
   const aborted = programs(sim, CROWD, async (zk, name) => {
     // Two at a time: one call's clean-up must not delete the other call's znodes.
-    for (let i = 0; i < ROUNDS; i++)
+    for (let i = 0; i < ROUNDS; i++) {
       await Promise.all([
         attempt(zk, pick(calls), `${name}a`),
         attempt(zk, pick(calls), `${name}b`),
         checkAdvice(sim, zk),
       ])
+    }
+
     // The session is still alive, so a leaked ephemeral znode would stay.
     for (let tries = 0; ; tries++) {
       const { ephemerals } = await retryOnConnectionLoss(zk, () => zk.getEphemerals())
@@ -257,6 +260,7 @@ async function aborting(
       await zk.sleep(100)
     }
   })
+
   for (let i = 0; i < 2; i++) {
     await sim.sleep(randomInt(100))
     // In one transaction, or one znode at a time as a script would.
@@ -264,12 +268,14 @@ async function aborting(
       if (!isKeeperError(error, 'NONODE', 'NOTEMPTY')) throw error
     })
   }
+
   await aborted
-  if (!returnsWatch)
+  if (!returnsWatch) {
     await sim.until(
       () => server.isRunning && server.peer.watches.watchCount === 0,
       'until no watch is left',
     )
+  }
   await patient(operator)
 }
 
@@ -290,7 +296,8 @@ async function attempt(zk: ZooKeeper, call: Call, name: string): Promise<void> {
 /** A reply may have waited in the socket during a pause, while the session timed out. */
 async function checkAdvice(sim: Simulator, zk: ZooKeeper): Promise<void> {
   await zk.sync().catch(() => undefined)
-  const [{ advice, sessionId }, server] = [zk.state(), sim.server(1)]
+  const { advice, sessionId } = zk.state()
+  const server = sim.server(1)
   if (advice === 'proceed' && server.mode !== null)
     assert.ok(server.peer.database.sessions.has(sessionId), 'advised to proceed without a session')
 }

@@ -31,6 +31,7 @@ export const barrier: Trial = {
       phase = 'opening'
       await new Barrier(zk, '/barrier').remove()
     })
+
     await programs(sim, ['closer'], (zk) => new Barrier(zk, '/barrier').set())
     phase = 'closed'
     await Promise.all([passed, opened])
@@ -41,8 +42,11 @@ export const doubleBarrier: Trial = {
   name: 'double barrier',
   guarantee: 'No member begins before all are there, and all can leave in the end.',
   async script(sim) {
-    const [arrived, done] = [new Set<string>(), new Set<string>()]
-    let [sessions, leftEarly] = [0, false]
+    const arrived = new Set<string>()
+    const done = new Set<string>()
+    let sessions = 0
+    let leftEarly = false
+
     await programs(sim, CROWD, async (zk, name) => {
       sessions++
       const gate = new DoubleBarrier(zk, '/barrier', CROWD.length, name)
@@ -50,11 +54,13 @@ export const doubleBarrier: Trial = {
       arrived.add(name)
       await gate.enter()
       assert.equal(arrived.size, CROWD.length, `${name} has begun before all were there`)
+
       await zk.sleep(randomInt(300))
       done.add(name)
       await gate.leave()
       leftEarly ||= done.size < CROWD.length
     })
+
     // A member whose session has ended counts as having left.
     assert.ok(!leftEarly || sessions > CROWD.length, 'a member has left too early')
   },
@@ -106,10 +112,12 @@ export const discovery: Trial = {
         await new ServiceRegistry(zk, '/services').register('tickets', name, latest[name]),
       )
     })
+
     services(sim, ['watcher'], async (zk) => {
       for await (const instances of new ServiceRegistry(zk, '/services').instances('tickets'))
         seen = instances.map(({ data }) => String(data)).join()
     })
+
     await sim.sleep(SETTLE)
     await sim.until(() => seen === Object.values(latest).join())
   },
@@ -119,7 +127,8 @@ export const twoPhaseCommit: Trial = {
   name: 'two-phase commit',
   guarantee: 'Either all participants commit or none does, and none commits after a vote against.',
   async script(sim) {
-    const [votes, decisions] = [new Set<string>(), new Set<string>()]
+    const votes = new Set<string>()
+    const decisions = new Set<string>()
     const voters = CROWD.slice(0, 2)
     // Two coordinators decide, as after a fail-over in which the first one did not die.
     await programs(sim, [...voters, 'c1', 'c2'], async (zk, name) => {

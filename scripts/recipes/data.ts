@@ -36,7 +36,8 @@ function addOnce<T>(seen: Set<T>, value: T): void {
 
 /** @param backlog the number of items with which the queue begins */
 async function queueing(sim: Simulator, priorities: number, backlog = 0): Promise<void> {
-  const [put, done] = [new Ledger(), new Ledger()]
+  const put = new Ledger()
+  const done = new Ledger()
   const produce = (queue: Queue) =>
     put.record((item) => queue.put(item, { priority: randomInt(priorities) }))
   const admin = await sim.client('admin')
@@ -109,7 +110,8 @@ export const counter: Trial = {
   name: 'counter',
   guarantee: 'Every addition counts once.',
   async script(sim) {
-    const [added, sums] = [new Ledger(), new Set<bigint>()]
+    const added = new Ledger()
+    const sums = new Set<bigint>()
     await programs(sim, CROWD, async (zk, name) => {
       const total = new Counter(zk, '/counter')
       await added.record(async () =>
@@ -117,7 +119,8 @@ export const counter: Trial = {
       )
     })
     const total = await new Counter(await sim.client('admin'), '/counter').get()
-    const [least, most] = [added.succeeded.size, added.begun.size]
+    const least = added.succeeded.size
+    const most = added.begun.size
     assert.ok(total >= least && total <= most, `the total is ${total}, not ${least} to ${most}`)
   },
 }
@@ -144,11 +147,13 @@ export const configuration: Trial = {
         seen = value.join()
       }
     })
+
     await programs(sim, ['ada', 'ben'], (zk) =>
       changed.record((id) =>
         new Configuration<string[]>(zk, '/settings', []).update((value) => [...value, id]),
       ),
     )
+
     const { data } = await (await sim.client('admin')).getData('/settings/current')
     const value: string[] = JSON.parse(String(data))
     for (const id of changed.succeeded) assert.ok(value.includes(id), `change ${id} is lost`)

@@ -37,7 +37,8 @@ async function guardedWrite(zk: ZooKeeper, lease: Lease, tokens: bigint[] = []):
 
 /** Each holder writes to the ensemble, and to a printer that may check tokens. */
 async function printing(sim: Simulator, acquire: Acquire, fence: Fence | null): Promise<void> {
-  const [written, printed]: [bigint[], bigint[]] = [[], []]
+  const written: bigint[] = []
+  const printed: bigint[] = []
   await programs(sim, CROWD, async (zk, name) => {
     await using lease = await acquire(zk, name)
     await zk.sleep(randomInt(150))
@@ -49,6 +50,7 @@ async function printing(sim: Simulator, acquire: Acquire, fence: Fence | null): 
       if (!(error instanceof FencedOffError)) throw error
     }
   })
+
   expectOrder(Object.values(written), 'written')
   expectOrder(printed, 'printed')
 }
@@ -73,7 +75,8 @@ async function followingSignal(sim: Simulator, signal: 'whileHeld' | 'lost'): Pr
   const printed: bigint[] = []
   await programs(sim, CROWD.slice(0, 2), async (zk) => {
     await using lease = await new Lock(zk, '/lock').acquire()
-    const [stop, end] = [lease[signal], sim.now + 4000]
+    const stop = lease[signal]
+    const end = sim.now + 4000
     for (; !stop.aborted && sim.now < end; await sim.sleep(20)) printed.push(lease.token)
   })
   expectOrder(printed, 'printed')
@@ -126,6 +129,7 @@ export const cutOffLock: Trial = {
       check()
       await zk.sleep(randomInt(1500))
       if (!isFirst) return
+
       cutOffServerOf(sim, zk)
       // The holder keeps its lease for as long as it can, and sometimes keeps its server busy.
       const isBusy = randomInt(2) === 0

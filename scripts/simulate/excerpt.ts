@@ -5,7 +5,13 @@
  */
 import { Demo } from '../../chapters/support/demo.ts'
 import type { RenderOptions } from '../../chapters/support/render.ts'
-import { type Millis, parseTrace, type Trace, type TraceRecord } from '../../src/kernel/index.ts'
+import {
+  ascending,
+  type Millis,
+  parseTrace,
+  type Trace,
+  type TraceRecord,
+} from '../../src/kernel/index.ts'
 import { Conversation, type Fault, formatFault, type Verdict } from '../../src/simulator/index.ts'
 
 /** Notes that are always kept, because they mark the turning points of a run. */
@@ -87,7 +93,7 @@ export class Excerpt {
         .filter((host) => !servers.includes(host)),
     )
     return {
-      hosts: [...servers, ...[...clients].sort((a, b) => (a < b ? -1 : 1))],
+      hosts: [...servers, ...[...clients].sort(ascending)],
       shows: () => true,
       notes: new Set(),
     }

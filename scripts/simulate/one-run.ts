@@ -50,6 +50,7 @@ export function runOnce(
   })
   const file = trace === undefined ? null : openSync(trace, 'w')
   const steps: TraceRecord[] = []
+
   if (verbose) console.log(narrator.head())
   const result = runEnsemble(options, createPeer, {
     ...(faults !== null && { faults }),
@@ -61,6 +62,7 @@ export function runOnce(
       },
     }),
   })
+
   if (file !== null) closeSync(file)
   if (diagram !== undefined)
     writeFileSync(diagram, sequenceDiagram(steps, { hosts, shows: isNotable, notes: null }))
@@ -75,10 +77,12 @@ export function reportRun(run: Run, result: RunResult): number {
     `\nSeed ${options.seed}: ${minutes} virtual minutes, ` +
       `${result.steps} steps, ${result.acknowledged} acknowledged writes.`,
   )
+
   console.log(
     faults.length === 0 ? 'Nothing went wrong on purpose.' : 'What went wrong, on purpose:',
   )
   for (const fault of faults) console.log(`  ${formatFault(fault)}`)
+
   printVerdicts(result)
   const [verdict] = violations(result)
   if (verdict === undefined) return 0
@@ -95,6 +99,7 @@ export function explain(result: RunResult, again: string, out: string, watchdog:
     watchdog.begin(options.seed)
     return violations(candidate).find(({ checker }) => broken.has(checker))
   }
+
   watchdog.begin(options.seed)
   const progress = new Progress()
   let tries = 0
@@ -107,17 +112,20 @@ export function explain(result: RunResult, again: string, out: string, watchdog:
   }
   const { events, faults, ...quieter } = shrinkRun(options, result, createPeer, isSmaller, budget)
   progress.clear()
+
   const small = { options: { ...options, ...quieter }, faults }
   const folder = join(out, `seed-${options.seed}`)
   mkdirSync(folder, { recursive: true })
-  const [file, trace, diagram] = ['run.json', 'trace.jsonl', 'diagram.mmd'].map((name) =>
-    join(folder, name),
-  ) as [string, string, string]
+  const file = join(folder, 'run.json')
+  const trace = join(folder, 'trace.jsonl')
+  const diagram = join(folder, 'diagram.mmd')
   const saved = { ...small, options: { ...small.options, seed: String(options.seed) } }
   writeFileSync(file, `${JSON.stringify(saved, null, 2)}\n`)
+
   const verdict = brokenIn(runOnce(small, { trace }))!
   const { lines, mermaid } = pictureOf(small, verdict)
   writeFileSync(diagram, mermaid)
+
   console.log(`\n${lines.join('\n')}\n`)
   console.log(
     `    smaller   ${events} of ${eventsOf(result)} events (clients, requests, faults) are left; ` +

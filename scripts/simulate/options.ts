@@ -68,6 +68,7 @@ export function worldOf(
     faults: { kinds: faults, interval },
   }
   const options = worse ? worseOptions(seed, fixed) : variedOptions(seed, fixed)
+
   // Most trees are small, so snapshot chunks are small too. Otherwise every transfer would be a
   // single chunk, and nothing could happen in the middle of it.
   const snapshotChunkLength =

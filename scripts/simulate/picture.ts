@@ -24,11 +24,13 @@ export function pictureOf(
   const excerpt = new Excerpt(verdict)
   runEnsemble(options, createPeer, { faults, onStep: (step) => excerpt.hear(step) })
   const trace = excerpt.trace(options.seed, faults, `${checker}: ${sentence}`)
+
   const renderOptions = excerpt.renderOptions(
     Array.from({ length: options.servers + options.observers }, (_, i) => `s${i + 1}`),
   )
   const colours = process.stdout.isTTY === true && process.env['NO_COLOR'] === undefined
   const narration = story(trace, renderOptions, colours).replace(/^\n+/, '').trimEnd()
+
   const lines = [
     `✗ ${checker}, in the world of seed ${options.seed}`,
     '',

@@ -77,6 +77,7 @@ function play(scenario: Scenario, createServer: CreateServer, verbose: boolean):
     colours: process.stdout.isTTY === true,
     shows: isNotable,
   })
+
   if (verbose) console.log(narrator.head())
   const { transcript, broken } = playScenario(scenario, createServer, {
     onLine: (entry) => console.log(entry),
@@ -84,6 +85,7 @@ function play(scenario: Scenario, createServer: CreateServer, verbose: boolean):
       if (verbose) for (const line of narrator.format(step)) console.log(line)
     },
   })
+
   console.log(`\n${transcript.slice(scenario.lines.length).join('\n')}`)
   for (const checker of broken) console.log(`✗ the guarantee was: ${guaranteeOf(checker)}`)
   return broken.length === 0

@@ -13,9 +13,11 @@ export async function install(site: string): Promise<void> {
     throwIfNoEntry: false,
   })
   if (installed && installed.mtimeMs >= statSync(join(site, 'package-lock.json')).mtimeMs) return
+
   console.log('Installing the website’s tools in site/ …')
   const [program, args] = npmCommand(['ci', '--no-audit', '--no-fund', '--ignore-scripts'])
   const npm = spawn(program, args, { cwd: site, stdio: 'inherit' })
+
   // After Ctrl-C, npm would finish its downloads and then delete them, under the next install.
   const kill = () => npm.kill('SIGKILL')
   for (const signal of SIGNALS) process.on(signal, kill)
@@ -24,5 +26,6 @@ export async function install(site: string): Promise<void> {
     return [1]
   })
   for (const signal of SIGNALS) process.off(signal, kill)
+
   if (status !== 0) process.exit(1)
 }

@@ -47,12 +47,15 @@ export function coursePlugin(
       locate,
       html: (type, content) => Object.assign(new state.Token(type, '', 0), { content }),
     }
+
     // A page has one title, even if it includes a comment with a title of its own.
     for (const token of state.tokens.filter(({ tag }) => tag === 'h1').slice(2)) token.tag = 'h2'
+
     // Only fenced code gets colours. The indented code of the reference is TypeScript.
     const info = place.startsWith('api/zookeeper') ? 'ts' : 'text'
     for (const token of state.tokens)
       if (token.type === 'code_block') Object.assign(token, { type: 'fence', markup: '```', info })
+
     state.tokens = state.tokens.flatMap((token, i, all) => {
       // A heading keeps its plain text, from which its anchor is made.
       const isHeading = all[i - 1]?.type === 'heading_open'
@@ -90,6 +93,7 @@ function inline(tokens: readonly Token[], page: Page, isHeading: boolean): Token
       token,
       page.html('html_inline', '</a>'),
     ]
+
     if (token.type === 'link_open' || token.type === 'link_close') isInLink = token.nesting > 0
     if (token.type === 'link_open') token.attrSet('href', resolved(token.attrGet('href'), page))
     if (token.type === 'html_inline' && !INLINE_TAGS.test(token.content)) token.type = 'text'
@@ -98,6 +102,7 @@ function inline(tokens: readonly Token[], page: Page, isHeading: boolean): Token
       token.attrSet('src', url)
       return isInLink ? token : linked(url, ' class="picture" target="_self"')
     }
+
     const isName = token.type === 'code_inline' && !isInLink && !isHeading
     const url = isName ? (fileUrl(token.content, page) ?? functionUrl(token.content, page)) : null
     return url === null ? token : linked(url)
@@ -145,6 +150,7 @@ function linesOf(listing: string, file: string): string {
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '' && lines.includes(line))
+
   // The first line may occur several times. The shortest stretch with all the lines is the one.
   const stretches = lines.flatMap((line, first) => {
     if (line !== quoted[0]) return []
@@ -152,6 +158,7 @@ function linesOf(listing: string, file: string): string {
     for (const next of quoted.slice(1)) if (last >= 0) last = lines.indexOf(next, last + 1)
     return last < 0 ? [] : { first, last }
   })
+
   const [best] = stretches.sort((a, b) => a.last - a.first - (b.last - b.first))
   return best === undefined ? '' : `#L${best.first + 1}-L${best.last + 1}`
 }

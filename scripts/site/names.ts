@@ -29,12 +29,14 @@ export class Names {
       { ...options, jsx: ts.JsxEmit.Preserve },
     )
     this.checker = program.getTypeChecker()
+
     for (const file of program.getSourceFiles()) {
       const path = relative(root, file.fileName).replaceAll(sep, '/')
       if (entryOf(path) === null) continue
       this.files.set(path, file)
       this.paths.set(file, path)
     }
+
     for (const [path, file] of this.files)
       if (path.startsWith('src/')) visit(file, (node) => this.collectFunction(node))
   }
@@ -43,22 +45,27 @@ export class Names {
   of(path: string): Pick<CodeIndex, 'names' | 'definitions' | 'implementations'> {
     const file = this.files.get(path)
     if (file === undefined) return { names: [], definitions: [], implementations: {} }
+
     const names: Name[] = []
     const indices = new Map<Definition, number>()
     const implementations: Record<number, Place[]> = {}
     const imported = new Set<string>()
     const isFullyLinked = FULLY_LINKED.test(path)
+
     visit(file, (node) => {
       const places = this.implementations.get(node)
       if (places !== undefined) implementations[this.placeOf(node).last] = places
+
       if (ts.isImportSpecifier(node)) imported.add(node.name.text)
       const isName = ts.isIdentifier(node) && (isFullyLinked || imported.has(node.text))
       const definition = isName || isModuleName(node) ? this.definitionOf(node) : null
       if (definition === null) return
+
       if (!indices.has(definition)) indices.set(definition, indices.size)
       const { line, character } = file.getLineAndCharacterOfPosition(node.getStart())
       names.push([line + 1, character, node.getWidth(), indices.get(definition)!])
     })
+
     return { names, definitions: [...indices.keys()], implementations }
   }
 
@@ -111,21 +118,28 @@ export class Names {
     const { checker } = this
     const { parent } = node
     // In `const { a } = b` and in `{ a: 1 }`, a reader wants the property that has the comment.
-    const isKey = ts.isPropertyAssignment(parent) && parent.name === node
-    const isBound = ts.isBindingElement(parent) && (parent.propertyName ?? parent.name) === node
-    const owner = isKey
-      ? checker.getContextualType(parent.parent)
-      : isBound && ts.isObjectBindingPattern(parent.parent)
-        ? checker.getTypeAtLocation(parent.parent)
-        : undefined
+    const owner = this.ownerOf(node)
     const symbol = ts.isShorthandPropertyAssignment(parent)
       ? checker.getShorthandAssignmentValueSymbol(parent)
       : (owner?.getProperty(node.getText()) ?? checker.getSymbolAtLocation(node))
     if (symbol === undefined) return undefined
+
     // A property of a union, such as `kind`, has a different definition in each member.
     if (symbol.flags & ts.SymbolFlags.Property && symbol.declarations?.length !== 1)
       return undefined
     return symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol
+  }
+
+  /** The type whose property this node names, in an object literal or a binding pattern. */
+  private ownerOf(node: ts.Node): ts.Type | undefined {
+    const { checker } = this
+    const { parent } = node
+    const isKey = ts.isPropertyAssignment(parent) && parent.name === node
+    if (isKey) return checker.getContextualType(parent.parent)
+
+    const isBound = ts.isBindingElement(parent) && (parent.propertyName ?? parent.name) === node
+    if (!isBound || !ts.isObjectBindingPattern(parent.parent)) return undefined
+    return checker.getTypeAtLocation(parent.parent)
   }
 
   private typeOf(symbol: ts.Symbol, declaration: ts.Declaration): string {

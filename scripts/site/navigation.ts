@@ -45,6 +45,7 @@ export function sidebars(): Record<string, Item[]> {
     { text: 'Folders', items: modules.map((path) => ({ text: nameOf(path), link: linkOf(path) })) },
     itemOf('CONTRIBUTING.md'),
   ]
+
   return {
     '/chapters/': courseItems(),
     '/exercises/': groups({

@@ -29,6 +29,7 @@ export async function withTryButtons(name: string, markdown: string): Promise<st
   const address = `play=scene-${number}`
   const shown = SHOWN_IN_SCENE[number] ?? []
   const rules = shown.length === 0 ? {} : await brokenRulesOf(name)
+
   return markdown
     .replace(EDIT, (block, path: string, line: string, replacement = '') => {
       const changes = [changeOfLine(path, line, replacement)]
@@ -70,7 +71,8 @@ export function changesOf({ source, edits, and }: Broken): (Change | null)[] {
 function changeTo(path: string, text: string): Change {
   const base = fileAt(path)
   const shorter = Math.min(base.length, text.length)
-  let [head, tail] = [0, 0]
+  let head = 0
+  let tail = 0
   while (head < shorter && base[head] === text[head]) head++
   while (head + tail < shorter && base.at(-1 - tail) === text.at(-1 - tail)) tail++
   return { path, start: head, end: base.length - tail, text: text.slice(head, text.length - tail) }

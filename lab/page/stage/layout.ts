@@ -2,6 +2,7 @@
  * Positions on the stage, in px. From the top: the headings of a partition's sides, the clients, a
  * band for the messages, the servers in a row, and each server's data in a column below it.
  */
+import { ascending } from '../../../src/kernel/index.ts'
 import type { Playback } from '../playback.ts'
 import { type Side, sidesOf } from './sides.ts'
 
@@ -45,7 +46,11 @@ export interface Layout extends Rows {
 export const HEIGHTS = { write: 23, session: 17, znode: 21, tag: 14, timer: 17, title: 17 }
 /** How many entries of the logs fit: in a directed scene, elsewhere, and if room is short. */
 const LOG_ROWS = { directed: 9, free: 7, least: 3 }
-const [HEADINGS, LINE, ZXIDS, MAX_COLUMN, MAX_CLIENT] = [22, 14, 30, 230, 200]
+const HEADINGS = 22
+const LINE = 14
+const ZXIDS = 30
+const MAX_COLUMN = 230
+const MAX_CLIENT = 200
 /** The least height of the band for the messages. A directed scene draws fewer of them. */
 const MIN_BAND = { directed: 34, free: 62 }
 /** The height of the label below a group of servers. */
@@ -72,16 +77,20 @@ export function rowsOf(playback: Playback, width: number, room = Number.POSITIVE
     : 0
   const labels = GROUP_LABEL * Math.max(0, ...run.highlights.map((one) => one.groups.length))
   const lines = LINE * (column < 80 ? 4 : 2)
+
   const rowsWith = (isCompact: boolean, band: number, log: number): Rows => {
     const server = lines + (isCompact ? 39 : 72)
     const bottom = clients + band + server + log + tree + timers + 2
     const height = bottom + 4 + labels
     return { isCompact, clients, servers: clients + band, server, log, tree, bottom, height }
   }
-  const [band, log] = [36 + 13 * Math.min(7, servers.length), logHeightOf(playback)]
+
+  const band = 36 + 13 * Math.min(7, servers.length)
+  const log = logHeightOf(playback)
   const roomy = rowsWith(column < 80, band, log)
   const excess = Math.max(0, roomy.height - room)
   if (excess <= band / 4) return rowsWith(roomy.isCompact, band - excess, log)
+
   const flat = MIN_BAND[run.steps.length > 0 ? 'directed' : 'free']
   const spare = room - rowsWith(true, flat, log).height
   if (spare >= 0) return rowsWith(true, Math.min(band, flat + spare), log)
@@ -140,6 +149,7 @@ export function layoutOf(
   const left = (width + gutter - column * order.length) / 2
   const xOf = (server: string) => left + column * (order.indexOf(server) + 0.5)
   const ports = new Map(order.map((host) => [host, { x: xOf(host), y: rows.servers }]))
+
   const clientWidths = new Map<string, number>()
   const sideOf = (server = '') =>
     Math.max(
@@ -154,6 +164,7 @@ export function layoutOf(
       .map(([client, server]) => ({ client, x: ports.get(server ?? '')?.x ?? from + span / 2 }))
       .sort((a, b) => a.x - b.x)
     const each = Math.min(MAX_CLIENT, (span - 8) / wanted.length)
+
     // A client stands above its server, or as near to it as the other clients of its side allow.
     let least = from + 4 + each / 2
     for (const [place, { client, x }] of wanted.entries()) {
@@ -164,6 +175,7 @@ export function layoutOf(
       clientWidths.set(client, each - 6)
     }
   }
+
   const isNarrow = column < 126 || width < 480
   return { ...rows, width, left, column, isNarrow, order, ports, clientWidths }
 }
@@ -177,13 +189,17 @@ export interface Wire {
 
 /** The curve between two hosts. Between servers it is an arch that grows with their distance. */
 export function wireOf(layout: Layout, from: string, to: string): Wire | undefined {
-  const [a, b] = [layout.ports.get(from), layout.ports.get(to)]
+  const a = layout.ports.get(from)
+  const b = layout.ports.get(to)
   if (a === undefined || b === undefined) return undefined
+
   const band = layout.servers - layout.clients
   const distance = Math.abs(a.x - b.x) / (layout.column * Math.max(2, layout.order.length - 1))
   const arch = 12 + Math.max(14, band - 34) * Math.min(1, distance)
-  const rise = a.y !== b.y ? 0 : a.y === layout.servers ? arch : -arch
+  const riseWithinRow = a.y === layout.servers ? arch : -arch
+  const rise = a.y === b.y ? riseWithinRow : 0
   const middle = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 - 2 * rise }
+
   const along = (p: number, q: number, r: number, t: number) =>
     (1 - t) ** 2 * p + 2 * t * (1 - t) * q + t ** 2 * r
   return {
@@ -207,5 +223,5 @@ export function splitBy(a: Point, b: Point, { order, ports }: Layout): string[] 
     return (b.x - a.x) * (y - a.y) - (b.y - a.y) * (x - a.x) > 0
   })
   const smaller = 2 * one.length <= order.length ? one : order.filter((host) => !one.includes(host))
-  return smaller.toSorted((first, second) => (first < second ? -1 : 1))
+  return smaller.toSorted(ascending)
 }

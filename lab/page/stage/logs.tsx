@@ -1,5 +1,5 @@
 /** The log below each server. A transaction has the same row in every log. */
-import type { Zxid } from '../../../src/kernel/index.ts'
+import { ascending, type Zxid } from '../../../src/kernel/index.ts'
 import { numberOf } from '../../world/entries.ts'
 import type { EntryState } from '../../world/run-data.ts'
 import type { Playback } from '../playback.ts'
@@ -29,8 +29,8 @@ const CUT_SHOWN = 14
 export function logRowsOf(moment: Moment, height: number): Zxid[] {
   const { playback, at } = moment
   const views = playback.servers.flatMap((host) => playback.snapshotOf(host, at) ?? [])
-  const ascending = (a: Zxid, b: Zxid) => (a < b ? -1 : 1)
   const all = [...new Set(views.flatMap(({ log, cut }) => [...log, ...cut]))].sort(ascending)
+
   const recent = all.slice(-CUT_SHOWN)
   const ends = views.flatMap(({ log, cut }) => [
     ...log.slice(-1),
@@ -44,6 +44,7 @@ export function logRowsOf(moment: Moment, height: number): Zxid[] {
     playback.run.steps.length === 0 || playback.run.endless
       ? []
       : recent.filter((zxid) => playback.entryOf(zxid, at).isWrite)
+
   let room = height
   return [...new Set([...marked, ...writes.slice(-3), ...ends, ...all.toReversed()])]
     .filter((zxid) => {
@@ -76,7 +77,8 @@ export function Log(props: RowsProps & { readonly host: string; readonly height:
         <Cell key={i} {...{ moment, host, label, state }} kind="write" />
       ))}
       {rows.map((zxid) => {
-        const [state, kind] = [view && stateOf(view, zxid), kindOf(playback, zxid, at)]
+        const state = view && stateOf(view, zxid)
+        const kind = kindOf(playback, zxid, at)
         if (state === undefined) return <div key={String(zxid)} class={kind} />
         const { label } = playback.entryOf(zxid, at)
         const isCopied = kind === 'write' && view?.copied.includes(zxid) === true

@@ -43,15 +43,15 @@ export function Messages({ playback, beat, layout, sides, isStill, select }: Mes
     sideOf(from) && sideOf(to) && sideOf(from) !== sideOf(to)
   // What waits at a partition would only bury the picture.
   const flights = playback.flying(beat).filter((flight) => !crosses(flight))
+
   // A vote is written below its sender and drawn as an arrow, which labels would hide.
   const isVote = ({ record }: Flight) =>
     record?.kind === 'vote' && record.notification.state === 'LOOKING' && !playback.run.own
   const buttonOf = ({ id, from, to }: Flight, text: string) =>
     asButton(`${text}, from ${from} to ${to}`, isStill, () => select({ kind: 'packet', id }))
-  const [ceiling, floor] = [
-    layout.clients + LABEL_HEIGHT / 2,
-    layout.servers - LABEL_HEIGHT / 2 - 2,
-  ]
+
+  const ceiling = layout.clients + LABEL_HEIGHT / 2
+  const floor = layout.servers - LABEL_HEIGHT / 2 - 2
   const labels = marksOf(
     flights.filter((flight) => !isVote(flight)),
     beat,
@@ -68,14 +68,17 @@ export function Messages({ playback, beat, layout, sides, isStill, select }: Mes
     }
     return { mark, wire, text, half, ...centre }
   })
+
   const points = avoidOverlap(labels)
   // Labels that would cover a client's card move down together, as far as the servers allow.
   const ys = points.map(({ y }) => y)
   const drop = Math.max(0, Math.min(ceiling - Math.min(...ys), floor - Math.max(...ys)))
+
   return (
     <g>
       {marksOf(flights.filter(isVote), beat).map((mark) => {
-        const [[first], text] = [mark.flights, textOf(mark, playback)]
+        const [first] = mark.flights
+        const text = textOf(mark, playback)
         const point = wireOf(layout, first.from, first.to)?.at(0.1 + 0.8 * mark.progress)
         return (
           point && (
@@ -146,7 +149,8 @@ function textOf({ flights }: Mark, playback: Playback): string {
 function progressOf({ departure, arrival, lost }: Flight, beat: number): Omit<Mark, 'flights'> {
   const waits = lost !== null || arrival - departure >= LONGEST_FLIGHT
   if (prefersReducedMotion()) return { progress: WAITING, isHeld: waits }
-  const [gone, left] = [beat - departure, arrival - beat]
+  const gone = beat - departure
+  const left = arrival - beat
   if (!waits) return { progress: gone / (arrival - departure), isHeld: false }
   const isArriving = lost === null && left < 1 - WAITING
   const progress = isArriving ? 1 - left : Math.min(WAITING, gone / 2)

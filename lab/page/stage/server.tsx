@@ -19,10 +19,12 @@ export function Server({ moment, host, isSelected, onClick }: ServerProps) {
   const leads = snapshot?.role === 'leading' && snapshot.serving
   const mark = markOf(moment, host) || (leads ? markOf(moment, 'leaders') : '')
   const term = snapshot?.epochs.current ? `epoch ${snapshot.epochs.current}` : caption?.term
+
   const count = playback.run.panels.includes('logs') ? countOf(moment, host) : null
   // Otherwise a write that a majority has on disk would seem to wait for no reason.
   const acks = count?.acks ?? count?.disks
   const known = acks === count?.disks ? '' : `, ${acks}\u00a0${acks === 1 ? 'ACK' : 'ACKs'}`
+
   const classes = [
     'server',
     snapshot?.role ?? caption?.role,
@@ -31,6 +33,7 @@ export function Server({ moment, host, isSelected, onClick }: ServerProps) {
     faults.paused.has(host) && 'paused',
     isSelected && 'chosen',
   ]
+
   return (
     <button
       type="button"

@@ -17,6 +17,7 @@ export function sidesOf(moment: Network): Side[] {
   const areLinked = (a: string, b: string) =>
     !faults.cuts.has(`${a}>${b}`) || !faults.cuts.has(`${b}>${a}`)
   const running = playback.serversAt(at).filter((host) => isRunning(moment, host))
+
   const groups: string[][] = []
   for (const first of running) {
     if (groups.some((group) => group.includes(first))) continue
@@ -26,6 +27,7 @@ export function sidesOf(moment: Network): Side[] {
       for (const other of running) if (areLinked(one, other)) reached.add(other)
     groups.push([...reached])
   }
+
   // A server that does not run joins no two sides. It stands where it has the most links.
   for (const host of playback.serversAt(at).filter((one) => !running.includes(one))) {
     const linksTo = (group: string[]) => group.filter((one) => areLinked(one, host)).length
@@ -33,6 +35,7 @@ export function sidesOf(moment: Network): Side[] {
     if (best !== undefined && linksTo(best) > 0) best.push(host)
     else groups.push([host])
   }
+
   const byPlace = (a = '', b = '') => playback.servers.indexOf(a) - playback.servers.indexOf(b)
   const voters = playback.votersAt(at).filter((host) => running.includes(host))
   return groups
@@ -72,6 +75,7 @@ export function headingOf(
     servers.length === 1
       ? '1 server'
       : `${servers.length} of ${playback.serversAt(at).length} servers`
+
   if (voters === 0 || playback.isAsking(at)) return { text: size, tone: 'plain' }
   if (isQuorum) return { text: `${count}: quorum`, tone: 'one' }
   // A server with a bug may commit all the same.
@@ -88,6 +92,7 @@ export function statusOf(moment: Network): string {
   if (2 * up <= voters) return `Only ${count}. Without a majority, no write can commit.`
   if (!sides.some(({ isQuorum }) => isQuorum))
     return `No server can reach a majority of the ${voters} servers, so no write can commit.`
+
   const leader = playback.leaderAt(at)
   if (leader === undefined) return `There is no leader. ${count}, and they are electing one.`
   if (!isRunning(moment, leader)) return `${leader} is paused. The majority will replace it.`

@@ -35,6 +35,7 @@ export function Stage(props: StageProps) {
   const { moment, beat, rows, width, scale, selection, isStill, select, act } = props
   const { playback, at } = moment
   const { panels } = playback.run
+
   const sides = sidesOf(moment)
   const partners = new Map(
     playback.clientsAt(at).map((client) => [client, playback.partnerOf(client, beat)]),
@@ -42,8 +43,10 @@ export function Stage(props: StageProps) {
   const layout = layoutOf(rows, width, sides, partners, panels.includes('logs'))
   const { left, column, order, height } = layout
   const zxids = panels.includes('logs') ? logRowsOf(moment, rows.log) : []
+
   const { line, handlers } = useDrag(scale, (from, to) => {
-    const [a, b] = [serverAt(from, layout), serverAt(to, layout)]
+    const a = serverAt(from, layout)
+    const b = serverAt(to, layout)
     const side = splitBy(from, to, layout)
     if (a && b) {
       const ways = [
@@ -53,6 +56,7 @@ export function Stage(props: StageProps) {
       if (ways.length > 0) void act?.(...ways.map((way) => ({ do: 'cut', ...way }) as const))
     } else if (side.length > 0) void act?.({ do: 'partition', servers: side.join() })
   })
+
   return (
     <div
       class={`stage${layout.isNarrow ? ' narrow' : ''}${rows.isCompact ? ' compact' : ''}`}
@@ -104,7 +108,8 @@ interface PartProps {
 /** The left edge and the width of the columns from the first to the last of these servers. */
 function spanOf({ left, column, order }: Layout, servers: readonly string[], inset: number) {
   const places = servers.map((host) => order.indexOf(host))
-  const [first, last] = [Math.min(...places), Math.max(...places)]
+  const first = Math.min(...places)
+  const last = Math.max(...places)
   return { left: left + column * first + inset, width: column * (last - first + 1) - 2 * inset }
 }
 

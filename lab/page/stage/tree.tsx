@@ -45,9 +45,7 @@ export function Tree({ moment, host, height }: ColumnProps & { readonly height: 
               {version > 0 && <small title={`version ${version}`}>v{version}</small>}
             </p>
             {owner !== null && (
-              <small>
-                {token ? `${owner}, token ${token}` : isGone ? 'was ephemeral' : 'ephemeral'}
-              </small>
+              <small>{token ? `${owner}, token ${token}` : ephemeralLabelOf(isGone)}</small>
             )}
             {!isGone && watchers.length > 0 && (
               <small class="watch">watch: {watchers.join(', ')}</small>
@@ -63,6 +61,7 @@ export function Tree({ moment, host, height }: ColumnProps & { readonly height: 
 function rowsOf({ playback, at }: Moment, host: string): Row[] {
   const now = playback.contentsOf(host, at)
   if (now === undefined) return []
+
   const rows = new Map<string, Row>()
   for (const contents of playback.run.contents) {
     if (contents.host !== host || contents.at > at) continue
@@ -72,14 +71,20 @@ function rowsOf({ playback, at }: Moment, host: string): Row[] {
       rows.set(key, { znode, values, isGone: contents !== now })
     }
   }
+
   // A server that is still reading its disk has not lost the znodes that it lacks.
   const isServing = playback.snapshotOf(host, at)?.serving
   return [...rows.values()].filter(({ isGone }) => isServing || !isGone)
 }
 
+function ephemeralLabelOf(isGone: boolean): string {
+  return isGone ? 'was ephemeral' : 'ephemeral'
+}
+
 export function Timers({ moment, host }: ColumnProps) {
   const { playback, at } = moment
   if (playback.leaderAt(at) !== host) return null
+
   const sessions = playback.contentsOf(host, at)?.sessions ?? []
   const clients = sessionHoldersOf(playback.run, at)
   return (

@@ -9,12 +9,14 @@ const MIN_DRAG = 24
 export function useDrag(scale: number, onEnd: (from: Point, to: Point) => void) {
   const start = useRef<Point | null>(null)
   const [line, setLine] = useState<readonly [Point, Point] | null>(null)
+
   const pointOf = ({ currentTarget, clientX, clientY }: PointerEvent) => {
     const { left, top } = (currentTarget as Element).getBoundingClientRect()
     return { x: (clientX - left) / scale, y: (clientY - top) / scale }
   }
   const lineTo = (event: PointerEvent) => {
-    const [from, to] = [start.current, pointOf(event)]
+    const from = start.current
+    const to = pointOf(event)
     return from && Math.hypot(to.x - from.x, to.y - from.y) >= MIN_DRAG
       ? ([from, to] as const)
       : null
@@ -23,6 +25,7 @@ export function useDrag(scale: number, onEnd: (from: Point, to: Point) => void) 
     start.current = null
     setLine(null)
   }
+
   const handlers = {
     onPointerDown(event: PointerEvent) {
       start.current = event.button === 0 ? pointOf(event) : null

@@ -22,6 +22,7 @@ export function Wires({ moment, layout, sides, partners, selection, select }: Wi
     [`${client}>${server}`, `${server}>${client}`].some((link) => moment.faults.cuts.has(link))
   const isSelected = (...ends: string[]) =>
     selection?.kind === 'link' && ends.includes(selection.from) && ends.includes(selection.to)
+
   return (
     <g>
       {/* No link crosses a partition: the gap between the sides says enough. */}
@@ -51,7 +52,8 @@ export function Wires({ moment, layout, sides, partners, selection, select }: Wi
 
 /** A wire with a tip at its end. */
 export function Arrow({ wire, class: name }: { readonly wire: Wire; readonly class: string }) {
-  const [near, end] = [wire.at(0.95), wire.at(1)]
+  const near = wire.at(0.95)
+  const end = wire.at(1)
   const angle = (Math.atan2(end.y - near.y, end.x - near.x) * 180) / Math.PI
   return (
     <g class={`arrow ${name}`}>
@@ -67,7 +69,8 @@ export function Arrow({ wire, class: name }: { readonly wire: Wire; readonly cla
 
 /** `tied` joins a leader and its follower. An `idle` link is drawn only if it is cut. */
 function kindOf({ playback, at }: Moment, a: string, b: string): string {
-  const [one, other] = [playback.snapshotOf(a, at), playback.snapshotOf(b, at)]
+  const one = playback.snapshotOf(a, at)
+  const other = playback.snapshotOf(b, at)
   const isTied =
     one?.serving &&
     other?.serving &&
@@ -88,11 +91,15 @@ interface LinkProps {
 function Link({ moment, layout, a, b, kind, select }: LinkProps) {
   const wire = wireOf(layout, a, b)
   if (wire === undefined) return null
+
   const { cuts } = moment.faults
-  const [forth, back] = [cuts.has(`${a}>${b}`), cuts.has(`${b}>${a}`)]
+  const forth = cuts.has(`${a}>${b}`)
+  const back = cuts.has(`${b}>${a}`)
   // A cross in the middle marks both directions; otherwise it is near the host that gets nothing.
-  const { x, y } = wire.at(forth && back ? 0.5 : forth ? 0.68 : 0.32)
+  const nearReceiver = forth ? 0.68 : 0.32
+  const { x, y } = wire.at(forth && back ? 0.5 : nearReceiver)
   const mark = markOf(moment, 'link', a, b) || markOf(moment, 'link', b, a)
+
   return (
     <g class={`way ${kind}${forth || back ? ' cut' : ''}${mark}`}>
       {mark !== '' && <path class="glow" d={wire.d} />}

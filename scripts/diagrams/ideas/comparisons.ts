@@ -7,7 +7,8 @@ export function balcony(story: string): Picture {
   const [, table = ''] = /^ +decree 1 .*decree 3\n((?:.+\n)+)\n.*carries out/m.exec(story) ?? []
   const logOf = (server: string): string[] =>
     new RegExp(`^ +${server} (.*)`, 'm').exec(table)?.[1]?.match(/\/\S+/g) ?? []
-  const [older, newer] = [logOf('s3'), logOf('s2')]
+  const older = logOf('s3')
+  const newer = logOf('s2')
   const [, outcome = ''] = /carries out.*\n\n((?:.+\n)+)/.exec(story) ?? []
   const paxos = [...outcome.matchAll(/decree \d +(\S+)/g)]
   const zab = /these znodes exist: (.+?)\./.exec(story)?.[1]?.split(', ') ?? []
@@ -15,8 +16,10 @@ export function balcony(story: string): Picture {
     throw new Error('chapter 02 does not tell the story of the balcony')
 
   const picture = new Picture(760, 330, 'The same failures with Multi-Paxos and with Zab')
-  const toneOf = (path: string): Tone =>
-    !newer.includes(path) ? 'two' : older.includes(path) ? 'plain' : 'one'
+  const toneOf = (path: string): Tone => {
+    if (!newer.includes(path)) return 'two'
+    return older.includes(path) ? 'plain' : 'one'
+  }
   const row = (x: number, y: number, paths: readonly string[]) => {
     for (const [i, path] of paths.entries())
       picture.box(x + 118 * i, y, 112, 34, path, toneOf(path), 'small')
@@ -56,7 +59,11 @@ export function histories(): Picture {
     calls,
     clients: [...new Set(calls.map(({ client }) => client))],
   }))
-  const [lane, gap, unit, left] = [32, 20, 84, 112]
+
+  const lane = 32
+  const gap = 20
+  const unit = 84
+  const left = 112
   const height = examples.reduce((sum, { clients }) => sum + lane * clients.length + gap, 40)
   const picture = new Picture(780, height, 'Five histories, with each call as a bar')
   picture.text(left, 24, 'time', { anchor: 'end', tone: 'faint', size: 'small' }).arrow(
@@ -66,17 +73,21 @@ export function histories(): Picture {
     ],
     'faint',
   )
+
   let top = 40
   for (const { name, calls, clients } of examples) {
     const laneOf = (client: string) => top + lane * clients.indexOf(client)
     const bottom = top + lane * clients.length
     picture.text(26, (top + bottom) / 2 + 2, name, { size: 'title' })
     for (const client of clients) picture.text(100, laneOf(client) + 18, client, { anchor: 'end' })
+
     for (const [i, { client, kind, seat, value, sent, replied }] of calls.entries()) {
       const label = `${i + 1}: ${kind} ${seat} ${kind === 'write' ? '=' : '→'} ${value}`
-      const [x, width] = [left + unit * sent, unit * (replied - sent + 0.8)]
+      const x = left + unit * sent
+      const width = unit * (replied - sent + 0.8)
       picture.box(x, laneOf(client), width, 26, label, kind === 'write' ? 'two' : 'one', 'small')
     }
+
     top = bottom + gap
     if (top < height) {
       picture.line(

@@ -8,15 +8,18 @@ const WIDTH = 780
 /** A failing run on a time line, before and after shrinking. */
 export function shrinking(): Picture {
   const { found, shrunk } = search(1n)
-  const [left, row] = [210, 24]
+  const left = 210
+  const row = 24
   const heightOf = ({ faults }: Run) => 70 + row * faults.length
   const bottom = 14 + heightOf(found) + heightOf(shrunk)
   const picture = new Picture(WIDTH, bottom + 36, 'A failing run before and after shrinking')
+
   const { duration } = found.options
   const xOf = (time: number) =>
     Math.round(left + ((WIDTH - left - 30) * Math.min(time, duration)) / duration)
   const draw = (run: Run, top: number, title: string) => {
     picture.text(20, top + 18, title, { anchor: 'start', size: 'title' })
+
     const requests = run.requests === 1 ? '1 request' : `${run.requests} requests`
     picture.text(left - 12, top + 45, requests, { anchor: 'end', tone: 'one', size: 'small' })
     for (const x of new Set(run.requestTimes.map(xOf))) {
@@ -28,15 +31,19 @@ export function shrinking(): Picture {
         'one',
       )
     }
+
     for (const [i, fault] of run.faults.entries()) {
-      const [x, y] = [xOf(fault.at), top + 58 + row * i]
+      const x = xOf(fault.at)
+      const y = top + 58 + row * i
       const end = fault.kind === 'break' ? x : xOf(fault.at + fault.lasts)
       picture.text(left - 12, y + 12, nameOfFault(fault), { anchor: 'end', size: 'small' })
       picture.box(x, y, Math.max(6, end - x), 16, '', 'bad')
     }
   }
+
   draw(found, 14, `The run of seed ${found.options.seed}`)
   draw(shrunk, 14 + heightOf(found), 'What shrinking leaves')
+
   picture.line(
     [
       [left, bottom],
@@ -59,13 +66,16 @@ const STEPS = [
 
 /** The logs of the small ZooKeeper on Zab and on Raft, after the same failures. */
 export async function zabBesideRaft(): Promise<Picture> {
-  const [top, row, step] = [44, 30, 132]
+  const top = 44
+  const row = 30
+  const step = 132
   const bottom = top + step * STEPS.length
   const picture = new Picture(
     WIDTH,
     bottom + 46,
     'The logs of Zab and Raft after the same failures',
   )
+
   const drawEntry = (x: number, y: number, text: string, isCommitted: boolean) =>
     picture.box(x, y, 98, 25, text, isCommitted ? 'good' : 'two', 'small')
   for (const [column, protocol] of (['Zab', 'Raft'] as const).entries()) {
@@ -86,6 +96,7 @@ export async function zabBesideRaft(): Promise<Picture> {
       }
     }
   }
+
   for (const [i, title] of STEPS.entries()) {
     const y = top + step * i
     picture.line(
@@ -98,6 +109,7 @@ export async function zabBesideRaft(): Promise<Picture> {
     )
     picture.text(WIDTH / 2, y + 21, title, { size: 'title' })
   }
+
   drawEntry(286, bottom + 6, 'committed', true)
   return drawEntry(396, bottom + 6, 'not committed', false)
 }

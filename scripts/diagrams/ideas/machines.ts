@@ -28,13 +28,16 @@ export function acceptors(): Picture {
     'An acceptor remembers two things: what it has promised, and what it has accepted',
     { size: 'title' },
   )
+
   const memories = [1n, 2n, 3n].map((myid) => createAcceptor({ myid, learners: [] }))
   const send = (from: Sid, message: PaxosMessage, ...to: readonly number[]) => {
     for (const i of to) {
       stepAcceptor(memories[i]!, { kind: 'message', from, message }, { elapsed: 0, wall: 0 })
     }
   }
-  const [first, second]: [Ballot, Ballot] = [ballot(1n), ballot(2n)]
+
+  const first: Ballot = ballot(1n)
+  const second: Ballot = ballot(2n)
   const rows: readonly (readonly [says: string, happens: () => void])[] = [
     [
       's1 asks all three for a promise',
@@ -53,12 +56,14 @@ export function acceptors(): Picture {
       () => send(2n, { kind: 'accept', ballot: second, slot: 1, value: 'Ada' }, 0, 1),
     ],
   ]
+
   for (const [i, { options }] of memories.entries()) {
     picture.text(421 + 140 * i, 62, `s${options.myid}`, { size: 'title' })
     picture
       .text(376 + 140 * i, 80, 'promised', { tone: 'faint', size: 'small' })
       .text(443 + 140 * i, 80, 'accepted', { tone: 'faint', size: 'small' })
   }
+
   for (const [row, [says, happens]] of rows.entries()) {
     happens()
     const y = 92 + 50 * row
@@ -77,6 +82,7 @@ export function acceptors(): Picture {
       picture.box(402 + 140 * i, y, 82, 38, value ?? '–', value ? 'good' : 'plain')
     }
   }
+
   return picture.text(
     390,
     318,
@@ -99,6 +105,7 @@ export function votes(): Picture {
   picture.text(350, 28, 'Each server votes for the best server that it has heard of', {
     size: 'title',
   })
+
   const world = new ElectionWorld({ seed: 1n, configuration: voters(3), delay: [2, 5] })
   const history = new Map<Sid, bigint>([
     [1n, 0x1_0000_0003n],
@@ -106,6 +113,7 @@ export function votes(): Picture {
     [3n, 0x1_0000_0002n],
   ])
   for (const [sid, zxid] of history) Object.assign(world.server(sid), { zxid, currentEpoch: 1n })
+
   const start = (...sids: readonly Sid[]) => {
     for (const sid of sids) world.start(sid)
   }
@@ -115,10 +123,12 @@ export function votes(): Picture {
     ['s1 starts, with one more sale', () => start(1n)],
     ['the others hear of it', () => void world.until(() => world.settled, 2000)],
   ]
+
   for (const [i, sid] of [...history.keys()].entries())
     picture.text(350 + 130 * i, 62, `s${sid}`, { size: 'title' })
   for (const [i, zxid] of [...history.values()].entries())
     picture.text(350 + 130 * i, 80, `${zxid & 0xffn} sales`, { tone: 'faint', size: 'small' })
+
   for (const [row, [says, happens]] of rows.entries()) {
     happens()
     const y = 92 + 50 * row
@@ -126,16 +136,23 @@ export function votes(): Picture {
     for (const [i, sid] of [...history.keys()].entries()) {
       const { alive, election } = world.server(sid)
       const { leader } = election.proposal
-      const tone: Tone = !alive ? 'faint' : leader === 1n ? 'good' : leader === 2n ? 'two' : 'one'
+      const tone = alive ? toneOfVote(leader) : 'faint'
       picture.box(296 + 130 * i, y, 108, 38, alive ? `votes for s${leader}` : 'is down', tone)
     }
   }
   return picture
 }
 
+function toneOfVote(leader: Sid): Tone {
+  if (leader === 1n) return 'good'
+  return leader === 2n ? 'two' : 'one'
+}
+
 /** A session from its first ping to its expiry, as the leader's tracker sees it. */
 export function sessionLine(): Picture {
-  const [timeout, tick, session] = [4000, 500, 1n]
+  const timeout = 4000
+  const tick = 500
+  const session = 1n
   const picture = new Picture(
     780,
     300,
@@ -144,17 +161,23 @@ export function sessionLine(): Picture {
   picture.text(390, 28, 'Only the leader ends a session, and the client hears of it last', {
     size: 'title',
   })
+
   const tracker = new SessionTracker(tick, new Map([[session, timeout]]), 0)
   const at = (time: number) => 130 + (time / 11_000) * 620
+  const broken = 1900
+  const back = 2300
   // The client is silent from 4.2 s on.
-  const [broken, back, silent, returns] = [1900, 2300, 4200, 10_200]
+  const silent = 4200
+  const returns = 10_200
   const signs = [0, 1300, back, 3600]
   const silenceStarts = signs.at(-1)!
+
   let end = 0
   for (let now = 0; end === 0; now += 10) {
     if (signs.includes(now)) tracker.touchSession(session, timeout, now)
     if (tracker.expired(now).length > 0) end = now
   }
+
   const rows = ['the client', 'knows', 'signs of life', 'the leader']
   for (const [i, name] of rows.entries()) {
     picture.text(20, [86, 104, 158, 222][i]!, name, {
@@ -162,6 +185,7 @@ export function sessionLine(): Picture {
       tone: i === 1 || i === 2 ? 'faint' : 'plain',
     })
   }
+
   const span = (from: number, to: number, y: number, text: string, tone: Tone) =>
     picture.box(at(from), y, at(to) - at(from) - 3, 34, text, tone)
   span(0, broken, 72, 'connected', 'good')
@@ -169,6 +193,7 @@ export function sessionLine(): Picture {
   span(back, silent, 72, 'connected', 'good')
   span(silent, returns, 72, 'not connected: is the session still alive?', 'two')
   span(returns, 11_000, 72, 'lost', 'bad')
+
   for (const sign of signs) {
     picture
       .arrow(
@@ -183,8 +208,10 @@ export function sessionLine(): Picture {
         tone: 'one',
       })
   }
+
   span(0, end, 206, 'the session is alive', 'good')
   span(end, 11_000, 206, 'ended', 'bad')
+
   picture.line([
     [at(silenceStarts) + 3, 246],
     [at(silenceStarts) + 3, 262],
@@ -216,7 +243,8 @@ export function snapshotAndLog(): Picture {
     ['/seat-1', 'Dan'],
   ]
 
-  const [begun, written] = [2, 3]
+  const begun = 2
+  const written = 3
   const before = new ZKDatabase()
   const carryOut = (database: ZKDatabase, from: number, to: number) => {
     for (let i = from; i < to; i++)

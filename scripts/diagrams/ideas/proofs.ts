@@ -42,12 +42,14 @@ export function overlap(): Picture {
   const picture = new Picture(720, 350, 'The best server of any quorum has every confirmed sale')
   const winner = winnerOf(AT_FIRST, [3, 4, 5])
   const x = (sid: number) => 104 + 128 * (sid - 1)
+
   picture
     .text(360, 28, 'The best server of any quorum has every confirmed sale', { size: 'title' })
     .box(x(1) - 56, 72, x(3) - x(1) + 112, 160, '', 'one')
     .box(x(3) - 56, 88, x(5) - x(3) + 112, 160, '', 'two')
     .text(x(2), 62, "this quorum has stored Eve's sale", { tone: 'one' })
     .text(x(5) + 56, 78, 'this quorum votes later', { tone: 'two', anchor: 'end' })
+
   for (const [i, { epoch, sales }] of AT_FIRST.entries()) {
     picture.text(x(i + 1), 112, `s${i + 1}${i < 2 ? ' (down)' : ''}`, { size: 'title' })
     picture.text(x(i + 1), 130, `in epoch ${epoch}`, { size: 'small' })
@@ -62,6 +64,7 @@ export function overlap(): Picture {
       )
     }
   }
+
   return picture
     .arrow(
       [
@@ -88,6 +91,7 @@ export function survival(): Picture {
     i < 2 ? disk : { ...AT_FIRST[second - 1]!, epoch: 2n },
   )
   const third = winnerOf(synchronized, [1, 2, 5])
+
   const steps = [
     {
       title: 'Epoch 1: commit',
@@ -118,6 +122,7 @@ export function survival(): Picture {
       caption: ['The later epoch beats the', 'longer log. Cleo is dropped,', 'but Eve is kept.'],
     },
   ]
+
   const y = (sid: number) => 82 + 44 * (sid - 1)
   picture.text(390, 28, 'A confirmed sale (Eve) survives every change of leader', { size: 'title' })
   for (let sid = 1; sid <= 5; sid++) picture.text(24, y(sid) + 22, `s${sid}`)
@@ -132,6 +137,7 @@ export function survival(): Picture {
     for (const [row, line] of caption.entries())
       picture.text(x + 86, 316 + 17 * row, line, { size: 'small' })
   }
+
   const legend = '★ the leader · green: in the quorum, has Eve · orange: in the quorum, lacks Eve'
   return picture.text(390, 390, `${legend} · grey: not in the quorum`, {
     tone: 'faint',

@@ -14,11 +14,14 @@ export function quorums(): Picture {
     250,
     'In an ensemble of five servers, any two quorums share a server',
   )
+
   const servers: readonly Sid[] = [1n, 2n, 3n, 4n, 5n]
   const verifier = majority(servers)
-  const [first, second] = [new Set<Sid>([1n, 2n, 3n]), new Set<Sid>([3n, 4n, 5n])]
+  const first = new Set<Sid>([1n, 2n, 3n])
+  const second = new Set<Sid>([3n, 4n, 5n])
   if (!verifier.containsQuorum(first) || !verifier.containsQuorum(second))
     throw new Error('these are not quorums')
+
   const at = (sid: Sid) => 70 + 120 * Number(sid - 1n)
   picture
     .box(at(1n) - 45, 78, at(3n) - at(1n) + 90, 74, '', 'one')
@@ -26,6 +29,7 @@ export function quorums(): Picture {
   picture
     .text(at(2n), 66, 'decided first: Ada has seat 1', { tone: 'one' })
     .text(at(4n), 196, 'asked later: who has seat 1?', { tone: 'two' })
+
   for (const sid of servers) {
     const shared = first.has(sid) && second.has(sid)
     picture.circle(at(sid), 125, 22, `s${sid}`, shared ? 'good' : 'plain')
@@ -42,6 +46,7 @@ export function quorums(): Picture {
         .text(at(sid), 230, 'is in both, and remembers Ada', { tone: 'good' })
     }
   }
+
   return picture.text(310, 28, 'Any two quorums of five servers share a server', { size: 'title' })
 }
 
@@ -55,6 +60,7 @@ export function positions(): Picture {
   picture.text(380, 28, "The returning server's log ends here: what does the leader send?", {
     size: 'title',
   })
+
   const log = new CommittedLog()
   const zxids = [
     makeZxid(1n, 5n),
@@ -71,6 +77,7 @@ export function positions(): Picture {
     [makeZxid(1n, 8n), 436, 'not found'],
     [makeZxid(2n, 5n), 690, 'beyond the end'],
   ]
+
   for (const [i, zxid] of zxids.entries())
     picture.box(140 + 100 * i, 138, 92, 34, formatId(zxid), 'one', 'small')
   for (const [peerLastZxid, x, why] of ends) {
@@ -82,7 +89,8 @@ export function positions(): Picture {
       committedLog: log,
       logFrom: null,
     })
-    const tone: Tone = decision.kind === 'DIFF' ? 'good' : decision.kind === 'TRUNC' ? 'bad' : 'two'
+
+    const tone = SYNC_TONES[decision.kind]
     picture
       .arrow(
         [
@@ -97,6 +105,7 @@ export function positions(): Picture {
       .text(x, 224, decision.kind, { tone, size: 'title' })
     picture.text(x, 244, MEANINGS[decision.kind], { tone, size: 'small' })
   }
+
   return picture.text(
     380,
     270,
@@ -107,6 +116,8 @@ export function positions(): Picture {
     },
   )
 }
+
+const SYNC_TONES = { DIFF: 'good', TRUNC: 'bad', LOG: 'two', SNAP: 'two' } as const
 
 const MEANINGS = {
   DIFF: 'what is missing',
@@ -119,6 +130,7 @@ const MEANINGS = {
 export function znodes(): Picture {
   const picture = new Picture(760, 286, 'A tree of znodes of all kinds')
   picture.text(380, 28, 'Each znode has a path, some data, and a kind', { size: 'title' })
+
   const tree = new DataTree()
   const session = 0x1000a57e0000n
   const nodes: readonly (readonly [
@@ -135,11 +147,13 @@ export function znodes(): Picture {
     ['/queue/n-0000000000', 'Cleo', session, 350, 226],
     ['/queue/n-0000000001', 'Dan', session, 550, 226],
   ]
+
   picture.box(345, 46, 70, 30, '/')
   for (const [path, data, owner, x, y] of nodes) {
     tree.createNode(path, new TextEncoder().encode(data), [], owner, -1, 1n, 1n)
     const kind = ephemeralType(tree.getNode(path)?.ephemeralOwner ?? 0n)
     const [tone, life] = KINDS[kind]
+
     const isDeep = path.startsWith('/queue/')
     const above = nodes.find(([parent]) => path.startsWith(`${parent}/`))
     picture.line(
@@ -154,6 +168,7 @@ export function znodes(): Picture {
           ],
       'faint',
     )
+
     const half = isDeep ? 92 : 62
     if (isDeep)
       picture.text(x, y + 34, 'ephemeral and sequential', { tone: 'faint', size: 'small' })

@@ -17,7 +17,10 @@ const CURVES: Readonly<Record<string, readonly [tone: Tone, dashed: boolean]>> =
 
 /** The rate of each setup against the share of reads. The axis of rates is logarithmic. */
 export async function throughputPlot(): Promise<Picture> {
-  const [left, right, top, bottom] = [70, WIDTH - 40, 50, 370]
+  const left = 70
+  const right = WIDTH - 40
+  const top = 50
+  const bottom = 370
   const picture = new Picture(WIDTH, bottom + 58, 'Rates of requests against the share of reads')
   const xOf = (percent: number) => left + ((right - left) * percent) / 100
   const yOf = (ratio: number) =>
@@ -72,12 +75,16 @@ const TONES = { read: 'good', sync: 'one', write: 'two' } as const
 
 /** One bar for each layout, region and kind of request. */
 export async function latencyPlot(): Promise<Picture> {
-  const [top, group, bar, pixelsPerMs] = [72, 76, 20, 0.7]
+  const top = 72
+  const group = 76
+  const bar = 20
+  const pixelsPerMs = 0.7
   const picture = new Picture(WIDTH, top + group * REGIONS.length, 'Latencies in three regions')
   picture.text(20, 28, 'Simulated ms, with the leader in Europe', {
     anchor: 'start',
     size: 'title',
   })
+
   for (const [column, name] of (['spread', 'home'] as const).entries()) {
     const left = 150 + 290 * column
     picture.text(left, 58, TITLES[name], { anchor: 'start' })
@@ -85,7 +92,8 @@ export async function latencyPlot(): Promise<Picture> {
       const times = await latencies(LAYOUTS[name], region, 1n)
       if (column === 0) picture.text(20, top + group * row + 33, region, { anchor: 'start' })
       for (const [i, kind] of (['read', 'sync', 'write'] as const).entries()) {
-        const [y, width] = [top + group * row + bar * i, Math.ceil(times[kind] * pixelsPerMs)]
+        const y = top + group * row + bar * i
+        const width = Math.ceil(times[kind] * pixelsPerMs)
         const style = { tone: TONES[kind], size: 'small' } as const
         picture.text(left - 8, y + 12, kind, { ...style, anchor: 'end' })
         picture.box(left, y, width, 16, '', TONES[kind])

@@ -26,6 +26,7 @@ export function oneWrite(printed: Printed): Picture {
     s3: 's3',
     [leader]: `${leader}, the leader`,
   }
+
   return sequence('The path of one write', names, steps, ({ from, to, text }) => {
     if (from === to) return ['on disk', 'two']
     if (text.startsWith('create')) return [text.replace('create2', 'create'), 'one']
@@ -50,6 +51,7 @@ export function eventFirst(printed: Printed): Picture {
     [steps.find(({ from }) => from === 'app')?.to ?? '']: 'another server',
     app: 'the app',
   }
+
   return sequence(
     'On one connection, the event comes before any answer with newer data',
     names,
@@ -71,9 +73,11 @@ export function eventFirst(printed: Printed): Picture {
  */
 export function threeLogs(printed: Printed): Picture {
   const story = printed('npx tsx chapters/04-zab.ts')
-  const [before, after] = [tables(story).at(0), tables(story).at(1)]
+  const before = tables(story).at(0)
+  const after = tables(story).at(1)
   if (!before || !after) throw new Error('chapter 04 shows no logs')
   const names = before.names.filter((name) => name !== 'session')
+
   const picture = new Picture(
     200 + 150 * names.length,
     292,
@@ -82,29 +86,34 @@ export function threeLogs(printed: Printed): Picture {
   picture.text(100 + 75 * names.length, 28, 'The new leader, s1, has seat 2 but not seat 3', {
     size: 'title',
   })
+
   for (const [row, [server, had]] of [...before.logs].entries()) {
     const y = 60 + 62 * row
     picture.text(30, y + 26, server, { anchor: 'start', size: 'title' })
     for (const [i, name] of names.entries()) {
-      const [had1, has1] = [had.has(name), after.logs.get(server)?.has(name) === true]
+      const wasLogged = had.has(name)
+      const isLogged = after.logs.get(server)?.has(name) === true
+      if (!wasLogged && !isLogged) continue
+
       const x = 80 + 150 * i
-      if (!had1 && !has1) continue
-      const [tone, note]: [Tone, string] = !has1
-        ? ['gone', 'TRUNC: cut off']
-        : had1
-          ? ['good', '']
-          : ['one', 'DIFF: sent by the new leader']
+      const [tone, note] = styleOfEntry(wasLogged, isLogged)
       picture.box(x, y, 140, 36, name, tone)
       if (note !== '')
         picture.text(x + 70, y + 51, note, { tone: tone === 'gone' ? 'bad' : tone, size: 'small' })
     }
   }
+
   return picture.text(
     100 + 75 * names.length,
     272,
     'Green: in the log when the leader s3 lost power',
     { tone: 'faint', size: 'small' },
   )
+}
+
+function styleOfEntry(wasLogged: boolean, isLogged: boolean): [tone: Tone, note: string] {
+  if (!isLogged) return ['gone', 'TRUNC: cut off']
+  return wasLogged ? ['good', ''] : ['one', 'DIFF: sent by the new leader']
 }
 
 /** The tables of logs in a story: a row of names, and a row for each server. */
@@ -146,12 +155,16 @@ function sequence(
     const said = step.from in names && step.to in names ? label(step) : null
     return said === null ? [] : [{ ...step, said }]
   })
+
   const hosts = Object.keys(names)
-  const [gap, top, row] = [200, 100, 34]
+  const gap = 200
+  const top = 100
+  const row = 34
   const height = top + row * shown.length + 14
   const picture = new Picture(100 + gap * (hosts.length - 1) + 100, height, title)
   const at = (host: string) => 100 + gap * hosts.indexOf(host)
   picture.text(100 + (gap * (hosts.length - 1)) / 2, 28, title, { size: 'title' })
+
   for (const host of hosts) {
     picture
       .line(
@@ -163,6 +176,7 @@ function sequence(
       )
       .box(at(host) - 66, 46, 132, 34, names[host])
   }
+
   for (const [i, { from, to, said }] of shown.entries()) {
     const [text, tone] = said
     const y = top + row * i + 14

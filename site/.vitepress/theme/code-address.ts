@@ -31,6 +31,7 @@ export function connectRouter(router: Router): void {
     isFollowingLink = place === null
     return isFollowingLink
   }
+
   // Also runs for Back and Forward. If these change only the pane, the page must not scroll.
   router.onBeforePageLoad = () => {
     const { pathname, search, hash } = new URL(address)
@@ -40,6 +41,7 @@ export function connectRouter(router: Router): void {
     isFollowingLink = false
     return loads
   }
+
   // The router ignores the history entry that the search adds, and links within a page.
   addEventListener('popstate', ({ state }) => state === null && update())
   const readLines = () => {
@@ -47,6 +49,7 @@ export function connectRouter(router: Router): void {
     if (/^#L\d/.test(location.hash)) show(placeOfLink(address), 'replace')
   }
   addEventListener('hashchange', readLines)
+
   update()
   readLines()
 }
@@ -96,6 +99,7 @@ function format(place: Place | null): string {
 function update(): void {
   address = location.href
   shown.value = parse(new URLSearchParams(location.search).get('code') ?? '')
+
   const candidates = [
     ...document.querySelectorAll('.vp-doc :is(a:focus, iframe:hover)'),
     ...(anchor ? [anchor] : []),
@@ -105,6 +109,7 @@ function update(): void {
     const { top, bottom } = one.getBoundingClientRect()
     return bottom > BARS && top < innerHeight
   })
+
   const topOfAnchor = () => anchor?.getBoundingClientRect().top ?? 0
   const before = topOfAnchor()
   document.documentElement.classList.toggle('has-code', shown.value !== null)

@@ -4,7 +4,8 @@ import { onMounted, watch } from 'vue'
 
 export function useMovedAnchors(): void {
   const { frontmatter, hash } = useData()
-  const [route, router] = [useRoute(), useRouter()]
+  const route = useRoute()
+  const router = useRouter()
   const follow = () => {
     const anchor = location.hash.slice(1)
     const moved: Record<string, string> = frontmatter.value['moved'] ?? {}

@@ -35,6 +35,7 @@ export const SourceCode = defineComponent(
       text.split(/\r?\n/).map((content) => [{ content }]),
     )
     const lines = computed(() => tokens.value.map((line, i) => linked(line, i + 1, file)))
+
     const element = ref<HTMLElement>()
     const reveal = () => {
       const list = element.value!
@@ -53,6 +54,7 @@ export const SourceCode = defineComponent(
       if (/\.[mc]?[jt]sx?$/.test(path))
         tokens.value = (await import('./highlight.ts')).highlight(text)
     })
+
     const lineOf = (content: VNodeChild[], i: number) => {
       const number = i + 1
       const marked = number >= props.place.first && number <= props.place.last
@@ -68,6 +70,7 @@ export const SourceCode = defineComponent(
           h('p', { class: 'implementations' }, ['Implemented in', implementations]),
       ])
     }
+
     return () =>
       h('div', { ref: element, class: 'source-code', tabindex: 0, onWheelPassive: hideTooltip }, [
         lines.value.map(lineOf),
