@@ -20,11 +20,11 @@ function simulate(...args: string[]) {
 }
 
 it('several jobs stop at the same first violation as one job, with the same sums', () => {
-  const lying = ['--seeds', '40', '--lie', '300', '--interval', '500']
+  const lying = ['--from', '3', '--seeds', '40', '--lie', '300', '--interval', '500']
   const alone = simulate(...lying, '--jobs', '1')
   expect(alone).toMatchObject({
     status: 1,
-    told: expect.stringMatching(/Seeds 1 to ([2-9]|\d\d): 1 with violations/),
+    told: expect.stringMatching(/Seeds 3 to ([4-9]|\d\d): 1 with violations/),
     complaint: '',
   })
   expect(simulate(...lying, '--jobs', '2')).toEqual(alone)
