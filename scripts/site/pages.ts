@@ -42,18 +42,22 @@ export async function writePages(
     if (entry !== null) wanted.add(entry)
     return locate(path)
   }
+
   const markdown = new MarkdownIt({ html: true })
   coursePlugin(markdown, collect, sourceOf)
   for (const [relativePath, text] of generated) markdown.parse(text, { relativePath })
+
   const sources: string[] = []
   for (const path of wanted) {
     if (isPicture(path)) copyFileSync(join(root, path), prepared(join(folder, 'public', path)))
     else if (kindOf(path) === 'file' && !path.endsWith('.md')) sources.push(path)
+
     const text = await pageOf(path)
     if (text === null) continue
     markdown.parse(text, { relativePath: placeOf(path) })
     writeFileSync(prepared(join(folder, placeOf(path))), text)
   }
+
   writeStarters(folder)
   return wanted.size - sources.length + writeSources(folder, sources)
 }
@@ -80,6 +84,7 @@ function writeSources(folder: string, linked: readonly string[]): number {
     ...editable,
     ...linked.flatMap((path) => related.testsOf(path)),
   ])
+
   const paths = new Set([...linked, ...names.files.keys()])
   for (const path of paths) {
     const file = prepared(join(folder, 'public/code', path))
@@ -93,6 +98,7 @@ function writeSources(folder: string, linked: readonly string[]): number {
     writeFileSync(`${file}.json`, JSON.stringify(index))
     if (theoryOf(path) === null) writeFileSync(`${file}.html`, forwardingPage(path, index))
   }
+
   // The search reads these as sections.
   const functions = new Map(names.functions.map((one) => [urlOfPlace(one), [one.path, one.name]]))
   const sections = [...functions].map(([anchor, titles]) => ({ anchor, titles, text: '' }))
