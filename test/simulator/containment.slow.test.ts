@@ -201,6 +201,18 @@ describe('process.exit', () => {
     expect(await simulate(script, alone)).toBe(result)
   })
 
+  it('is simulated although the test runner has replaced it since an earlier run began', async () => {
+    const { exit } = process
+    const earlier = simulate((sim) => sim.sleep(1), alone)
+    process.exit = () => expect.fail('the real process would have ended')
+    try {
+      await simulate((sim) => sim.run('app', async () => process.exit(0)), alone)
+    } finally {
+      await earlier
+      process.exit = exit
+    }
+  })
+
   it('fails the run with another code, in a crash loop, and in the script', async () => {
     await expect(simulate(exiting([3]), alone)).rejects.toThrow(
       /^app ended with process.exit\(3\), at .*containment/,

@@ -48,14 +48,18 @@ const lateCallbacks = new FinalizationRegistry<null>(release)
 /** Calls `use` with a runtime. The hooks stay for as long as any such call is running. */
 export async function withNodeRuntime<T>(use: (runtime: Runtime) => Promise<T>): Promise<T> {
   if (storage.getStore() !== undefined) throw new Error('a simulation cannot run inside another')
-  if (users++ === 0) {
-    replaceGlobals(replacements)
-    refuseRealIo(replacements)
-    markWebCrypto()
-    confineListeners()
-    syncBuiltinESMExports()
-    hook.enable()
-  }
+  users++
+
+  // The replacements of an earlier call may still be there, but not all of them: between two files,
+  // Vitest sets `process.exit` again.
+  replacements.restore()
+  replaceGlobals(replacements)
+  refuseRealIo(replacements)
+  markWebCrypto()
+  confineListeners()
+  syncBuiltinESMExports()
+  hook.enable()
+
   try {
     return await use(new NodeRuntime())
   } finally {
