@@ -6,7 +6,6 @@ import { CHAPTER_RUNS } from '../../lab/world/catalogue.ts'
 import { sha256Hex } from '../../lab/world/fingerprint.ts'
 import { record } from '../../lab/world/record.ts'
 import { sceneAt } from '../../lab/world/scene.ts'
-import { traceHash } from '../simulator/trace-hash.ts'
 import { LabInBrowser, onRun, PHONE, playOn, seen, seriousViolations, sweep } from './page.ts'
 
 let lab: LabInBrowser
@@ -25,8 +24,10 @@ describe('the simulator in the browser', () => {
     const seeds = Array.from({ length: 5 }, (_, i) => i + 1)
     const addresses = [...seeds.map((seed) => `play=storm&seed=${seed}`), 'play=07']
     const there = await page.evaluate(askForFingerprints, { worker: `assets/${worker}`, addresses })
-    expect(there.pop()).toBe(await sha256Hex((await record(sceneAt('play=07'), 0)).trace()))
-    expect(there).toEqual(seeds.map((seed) => traceHash(BigInt(seed)).split(' ')[1]))
+    for (const [i, address] of addresses.entries()) {
+      const here = await record(sceneAt(address), 0)
+      expect(there[i], address).toBe(await sha256Hex(here.trace()))
+    }
     await page.close()
   })
 
