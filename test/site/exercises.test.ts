@@ -88,6 +88,13 @@ describe('the checks', () => {
     expect(await page.locator('.solve').innerText()).toContain('passed')
   })
 
+  it('do not cover a function at the end of its file', async () => {
+    await begin(election)
+    await run()
+    const body = await page.locator('.cm-line', { hasText: "('not solved yet')" }).boundingBox()
+    expect(body!.y + body!.height).toBeLessThan((await result().boundingBox())!.y)
+  })
+
   it('show prints, and mark the line of an error', async () => {
     await begin(election)
     for (const [code, message] of [

@@ -10,7 +10,7 @@ import {
 import { diff, getChunks, unifiedMergeView } from '@codemirror/merge'
 import { searchKeymap } from '@codemirror/search'
 import { Compartment, Text } from '@codemirror/state'
-import { Decoration, EditorView, keymap, lineNumbers } from '@codemirror/view'
+import { Decoration, EditorView, keymap, lineNumbers, scrollPastEnd } from '@codemirror/view'
 import { tags } from '@lezer/highlight'
 
 export interface EditorOptions {
@@ -55,8 +55,9 @@ export class Editor {
         indentOnInput(),
         typescriptLanguage,
         syntaxHighlighting(SYNTAX),
+        // Otherwise a function at the end of a starter lies where the result will appear.
         base === null
-          ? []
+          ? scrollPastEnd()
           : unifiedMergeView({
               original: this.base,
               mergeControls: false,
