@@ -1,33 +1,41 @@
 /** Extracts declarations from source files, for chapters to quote. */
 import ts from 'typescript'
 
-/** A file longer than this is not quoted whole. */
-const LONGEST_FILE = 100
+export interface Line {
+  readonly text: string
+  /** Its number in the file, from 1. Null for a line that only separates two parts of a listing. */
+  readonly number: number | null
+}
 
 /**
- * The source text of a declaration, without its doc comment. `name` is a top-level name,
- * `Class.member` or `default`. Without a name, returns the whole file. Throws if the declaration
- * does not exist.
+ * The lines of these declarations, without their doc comments. A name is a top-level name,
+ * `Class.member` or `default`. Without names, returns the whole file. Throws if a declaration does
+ * not exist.
  */
-export function excerpt(path: string, text: string, name: string | undefined): string {
-  const lines = text.trimEnd().split('\n')
-  if (name === undefined) {
-    if (lines.length > LONGEST_FILE)
-      throw new Error(`${path} has ${lines.length} lines: name the piece to quote`)
-    return lines.join('\n')
-  }
+export function excerpt(path: string, source: string, names: readonly string[]): Line[] {
+  const texts = source.trimEnd().split('\n')
+  const lines = texts.map((text, i) => ({ text, number: i + 1 }))
+  if (names.length === 0) return lines
 
-  const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true)
+  const file = ts.createSourceFile(path, source, ts.ScriptTarget.Latest, true)
+  return names.flatMap((name, i) => {
+    const declaration = outdented(lines.slice(...rangeOf(file, name)))
+    return i === 0 ? declaration : [{ text: '', number: null }, ...declaration]
+  })
+}
+
+/** The index of a declaration's first line, and that of the line after its last. */
+function rangeOf(file: ts.SourceFile, name: string): [start: number, end: number] {
   const [outer = '', inner] = name.split('.')
   const found = declarations(file.statements, outer).flatMap((node) =>
     inner === undefined ? [node] : members(node, inner),
   )
   const first = found[0]
   const last = found.at(-1)
-  if (!first || !last) throw new Error(`${path} has no ${name}`)
+  if (!first || !last) throw new Error(`${file.fileName} has no ${name}`)
 
   const lineAt = (position: number) => file.getLineAndCharacterOfPosition(position).line
-  return outdented(lines.slice(lineAt(first.getStart(file)), lineAt(last.end) + 1)).join('\n')
+  return [lineAt(first.getStart(file)), lineAt(last.end) + 1]
 }
 
 /** The statements that declare a name: several, if it is overloaded. */
@@ -56,7 +64,8 @@ function modifiersOf(node: ts.Node): ts.SyntaxKind[] {
   return ts.canHaveModifiers(node) ? (ts.getModifiers(node) ?? []).map(({ kind }) => kind) : []
 }
 
-function outdented(lines: readonly string[]): string[] {
-  const margin = Math.min(...lines.filter((line) => line !== '').map((line) => line.search(/\S/)))
-  return lines.map((line) => line.slice(margin))
+function outdented(lines: readonly Line[]): Line[] {
+  const indents = lines.filter(({ text }) => text !== '').map(({ text }) => text.search(/\S/))
+  const margin = Math.min(...indents)
+  return lines.map(({ text, number }) => ({ text: text.slice(margin), number }))
 }

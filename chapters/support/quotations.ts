@@ -2,7 +2,7 @@
  * What a chapter quotes is never typed by hand. A comment above each quotation names its source,
  * and `npm run chapter renew` fills the quotation in:
  *
- *     <!-- code: src/zab/sync-decision.ts decideSync -->   a declaration (see excerpt.ts)
+ *     <!-- code: src/zab/sync-decision.ts decideSync -->   declarations (see excerpt.ts)
  *     <!-- output: npx tsx chapters/04-zab.ts --late -->   what a command prints
  *     <!-- live: npx tsx chapters/10-ensemble.ts -->       output of real processes (see live.ts)
  *     <!-- diagram: diagrams/03-election.mmd -->           a picture, with a caption below it
@@ -22,7 +22,7 @@
  * Code, output and live blocks are fenced, and a link to the file follows each listing. A diagram
  * or a list of exercises ends at an empty line.
  */
-import { excerpt } from './excerpt.ts'
+import { excerpt, type Line } from './excerpt.ts'
 import { normalised } from './live.ts'
 
 /** Where quotations come from. */
@@ -67,6 +67,9 @@ export interface Quotation {
   readonly body: string
 }
 
+/** A file longer than this is not quoted whole. */
+const LONGEST_FILE = 100
+
 const QUOTATION =
   /^<!-- (?:(code|output|live): (.+?) -->\n```(\w+)\n((?:(?!```).*\n)*)```$(?:\n\*From \[.*)?|(diagram|exercises): (.+?) -->\n((?:.+\n)*))/gm
 
@@ -92,7 +95,9 @@ export function renewed(text: string, sources: Sources): string {
 export function quoted(quotation: Quotation, sources: Sources): string {
   switch (quotation.kind) {
     case 'code':
-      return `${quotedCode(quotation, sources)}\n`
+      return listingOf(quotation, sources.fileAt)
+        .map(({ text }) => `${text}\n`)
+        .join('')
     case 'output':
       return `${withoutIdleColumns(quotedOutput(quotation, sources))}\n`
     case 'live': {
@@ -155,19 +160,26 @@ function parsed(match: readonly (string | undefined)[]): Quotation {
   }
 }
 
-function quotedCode({ source, ranges }: Quotation, { fileAt }: Sources): string {
-  const [path = '', name] = source.split(' ')
-  const piece = excerpt(path, fileAt(path), name)
-  if (ranges.length === 0) return piece
-  let rest = piece.split('\n')
-  return ranges
-    .flatMap((range, i) => {
-      const { lines, first } = slice(rest, range, source)
-      const hasGap = i > 0 && rest.slice(0, first).some((line) => line !== '')
-      rest = rest.slice(first + lines.length)
-      return hasGap ? [lines[0]!.replace(/\S.*/, '// …'), ...lines] : lines
-    })
-    .join('\n')
+/** The lines that a quotation of code selects. */
+export function listingOf({ source, ranges }: Quotation, fileAt: Sources['fileAt']): Line[] {
+  const [path = '', ...names] = source.split(' ')
+  let rest = excerpt(path, fileAt(path), names)
+  if (ranges.length === 0) {
+    if (names.length === 0 && rest.length > LONGEST_FILE)
+      throw new Error(`${path} has ${rest.length} lines: name the piece to quote`)
+    return rest
+  }
+
+  return ranges.flatMap((range, i) => {
+    const texts = rest.map(({ text }) => text)
+    const { lines, first } = slice(texts, range, source)
+    const selected = rest.slice(first, first + lines.length)
+    rest = rest.slice(first + lines.length)
+
+    const hasGap = i > 0 && texts.slice(0, first).some((text) => text !== '')
+    const gap = { text: lines[0]!.replace(/\S.*/, '// …'), number: null }
+    return hasGap ? [gap, ...selected] : selected
+  })
 }
 
 function quotedOutput(

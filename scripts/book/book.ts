@@ -1,4 +1,7 @@
 /** Renews the quotations of the chapters, and checks that they are up to date. */
+
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import {
   type Quotation,
   quotationsOf,
@@ -7,9 +10,11 @@ import {
   type Sources,
 } from '../../chapters/support/quotations.ts'
 import { Progress } from '../../tools/progress.ts'
+import { sources as filesIn } from '../../tools/source.ts'
 import { linesInSight, tally } from './audit.ts'
-import { appendices, chapters, exercisesOf, fileAt } from './library.ts'
+import { appendices, chapters, exercisesOf, fileAt, root, SMALL_ZOOKEEPER } from './library.ts'
 import { Outputs } from './outputs.ts'
+import { unprintedLines } from './unprinted.ts'
 
 interface Page {
   readonly path: string
@@ -62,7 +67,7 @@ export async function faultsWithoutLive(): Promise<string[]> {
 }
 
 interface Fault {
-  readonly kind: Quotation['kind'] | 'stray'
+  readonly kind: Quotation['kind'] | 'stray' | 'unprinted'
   readonly text: string
 }
 
@@ -72,7 +77,7 @@ function faultsOf(
   isChecked: (quotation: Quotation) => boolean,
 ): Fault[] {
   const { quotations, stray } = tally(text)
-  return [
+  const faults = [
     ...quotations.filter(isChecked).flatMap((quotation): Fault[] => {
       const wrong = differenceOf(quotation, sources)
       return wrong === null
@@ -88,6 +93,18 @@ function faultsOf(
       (line): Fault => ({ kind: 'stray', text: `${path}: this block names no source: ${line}` }),
     ),
   ]
+
+  // A stale listing may no longer find its lines, so it has to be repaired first.
+  const hasStaleListing = faults.some(({ kind }) => kind === 'code')
+  return path === SMALL_ZOOKEEPER.page && !hasStaleListing
+    ? [...faults, ...omissionsOf(text)]
+    : faults
+}
+
+function omissionsOf(appendix: string): Fault[] {
+  return filesIn(SMALL_ZOOKEEPER.folder)
+    .flatMap(({ path }) => unprintedLines(appendix, path, fileAt(path)))
+    .map((line) => ({ kind: 'unprinted', text: `${SMALL_ZOOKEEPER.page} does not print ${line}` }))
 }
 
 /** Returns how a quotation differs from its source, or null. */
@@ -134,6 +151,7 @@ function pagesOf(numbers: readonly string[] = []): Page[] {
     )
   return paths
     .filter((path) => numbers.length === 0 || isWanted(path))
+    .filter((path) => existsSync(join(root, path)))
     .map((path) => ({ path, text: fileAt(path) }))
 }
 

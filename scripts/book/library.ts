@@ -15,9 +15,16 @@ export function chapters(extension: '.md' | '.ts'): string[] {
     .sort((a, b) => (a < b ? -1 : 1))
 }
 
-/** Pages that belong to a chapter and quote runs as it does: by their path, its number. */
+/** The appendix that prints every line of the small ZooKeeper, and that program's folder. */
+export const SMALL_ZOOKEEPER = {
+  page: 'chapters/small-zookeeper.md',
+  folder: 'exercises/build/reference',
+}
+
+/** Pages that belong to a chapter and quote as it does: by their path, its number. */
 export const appendices: ReadonlyMap<string, string> = new Map([
   ['chapters/three-languages.md', '09'],
+  [SMALL_ZOOKEEPER.page, '10'],
   ['chapters/more-claims.md', '13'],
 ])
 

@@ -5,8 +5,8 @@
 import { posix } from 'node:path'
 import type MarkdownIt from 'markdown-it'
 import { CHAPTER_SCENES, showsData } from '../../lab/world/catalogue.ts'
-import { fileAt } from '../book/library.ts'
-import { anchorOfName, isRulesPage, NAMED_LINK } from '../book/rules.ts'
+import { fileAt, SMALL_ZOOKEEPER } from '../book/library.ts'
+import { anchorOfName, NAMED_LINK } from '../book/rules.ts'
 
 /** Maps a path in the checkout to its URL relative to the site's root; null if it has none. */
 export type Locate = (path: string) => string | null
@@ -18,7 +18,7 @@ interface Page {
   readonly path: string
   /** The relative URL of the site's root. */
   readonly up: string
-  /** The files of `src/` from which the page has listings. */
+  /** The files of the two servers from which the page has a listing, or whose lines it links. */
   readonly quoted: readonly string[]
   readonly locate: Locate
   readonly html: (type: 'html_block' | 'html_inline', content: string) => Token
@@ -39,8 +39,9 @@ export function coursePlugin(
   locate: Locate,
   sourceOf = (place: string) => place,
 ): void {
-  markdown.core.ruler.after('normalize', 'rules', (state) => {
-    if (isRulesPage(state.env.relativePath ?? '')) state.src = withAnchors(state.src)
+  markdown.core.ruler.after('normalize', 'named-links', (state) => {
+    if (posix.dirname(state.env.relativePath ?? '') === 'chapters')
+      state.src = withAnchors(state.src)
   })
 
   markdown.core.ruler.after('inline', 'course', (state) => {
@@ -48,7 +49,7 @@ export function coursePlugin(
     const page: Page = {
       path: sourceOf(place),
       up: posix.relative(posix.dirname(`/${place}`), '/') || '.',
-      quoted: [...new Set(state.src.match(/(?<=^<!-- code: )src\/\S+\.ts/gm))],
+      quoted: quotedFiles(state.src),
       locate,
       html: (type, content) => Object.assign(new state.Token(type, '', 0), { content }),
     }
@@ -73,7 +74,19 @@ export function coursePlugin(
   })
 }
 
-/** Makes the links of a page of rules open the function or test, not the top of its file. */
+function quotedFiles(text: string): string[] {
+  const listed = text.match(/(?<=^<!-- code: )\S+\.ts/gm) ?? []
+  const linked = text.match(/(?<=\]\(\.\.\/)[\w/-]+\.ts(?=#L)/g) ?? []
+  return [...new Set([...listed, ...linked])].filter(
+    (path) => path.startsWith('src/') || isSmall(path),
+  )
+}
+
+function isSmall(path: string): boolean {
+  return path.startsWith(SMALL_ZOOKEEPER.folder)
+}
+
+/** Makes a link that names a function or a test open those lines, not the top of their file. */
 function withAnchors(text: string): string {
   return text.replace(NAMED_LINK, (_, name: string, file: string) => {
     const anchor = anchorOfName(name, fileAt(`chapters/${file}`))
@@ -134,8 +147,13 @@ function fileUrl(text: string, page: Page): string | null {
 /** A single word, such as `create`, usually means an operation or a command, not a function. */
 function functionUrl(name: string, page: Page): string | null {
   if (!/^[a-z]+[A-Z]\w*$/.test(name)) return null
+
+  // Both servers use many of the same names. Beside the small one, such a name means the small one.
+  const small = page.quoted.filter((path) => isSmall(path) && fileAt(path).includes(`${name}(`))
+  const files = small.length > 0 ? small : page.quoted
+
   const declaration = new RegExp(`^(export )?(async )?function ${name}\\b`)
-  const urls = page.quoted.flatMap((path) => {
+  const urls = files.flatMap((path) => {
     const lines = fileAt(path).split(/\r?\n/)
     const first = lines.findIndex((line) => declaration.test(line))
     return first < 0 ? [] : `${urlOf(path, page)}#L${first + 1}-L${lines.indexOf('}', first) + 1}`

@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 import MarkdownIt from 'markdown-it'
 import { anchorOf } from '../../tools/anchors.ts'
-import { chapters, exercisesOf, fileAt } from '../book/library.ts'
+import { chapters, exercisesOf, fileAt, SMALL_ZOOKEEPER } from '../book/library.ts'
 import type { CodeIndex, Link } from './code-index.ts'
 import { coursePlugin } from './markdown.ts'
 import { filesBelow, kindOf, locate } from './places.ts'
@@ -13,7 +13,12 @@ const MAX_TESTS = 3
 const WHOLE_SERVER = 'src/peer/peer.ts'
 
 export class Related {
-  private readonly sections = chapters('.md').flatMap(sectionsOf)
+  private readonly sections = chapters('.md').flatMap((name) =>
+    sectionsOf(`chapters/${name}.md`, name.slice(0, 2)),
+  )
+  private readonly appendix = kindOf(SMALL_ZOOKEEPER.page)
+    ? sectionsOf(SMALL_ZOOKEEPER.page, 'Appendix:')
+    : []
   private readonly exercises = exercisesOf('0').concat(exercisesOf('1'))
   private readonly texts = new Map<string, string>()
   private readonly sources = filesBelow('src')
@@ -57,8 +62,13 @@ export class Related {
 
   /** The sections that quote or name the file, or else the chapter of its layer. */
   private explanationsOf(path: string): Link[] {
-    const sections = this.sections.filter(({ html }) => html.includes(`/code/${path}.html`))
+    // The appendix also points to the full server's files, but it does not explain them.
+    const appendix = path.startsWith(SMALL_ZOOKEEPER.folder) ? this.appendix : []
+    const sections = [...appendix, ...this.sections].filter(({ html }) =>
+      html.includes(`/code/${path}.html`),
+    )
     if (sections.length > 0) return sections.map(({ link }) => link)
+
     const theory = this.text(`${path.split('/', 2).join('/')}/index.ts`)
     const [, chapter] = /Chapter: `(chapters\/[\w-]+)\.md`/.exec(theory) ?? []
     const first = this.sections.find(({ link }) => link.url.startsWith(`${chapter}.html`))
@@ -86,9 +96,8 @@ export class Related {
   }
 }
 
-/** The sections of a chapter, without those that only list files. */
-function sectionsOf(chapter: string): { link: Link; html: string }[] {
-  const relativePath = `chapters/${chapter}.md`
+/** The sections of a page, without those that only list files. `label` precedes each heading. */
+function sectionsOf(relativePath: string, label: string): { link: Link; html: string }[] {
   const markdown = new MarkdownIt({ html: true }).use(coursePlugin, locate)
   const taken = new Set<string>()
   return markdown
@@ -97,8 +106,8 @@ function sectionsOf(chapter: string): { link: Link; html: string }[] {
     .slice(1)
     .flatMap((html) => {
       const heading = markdown.utils.unescapeAll(html.split('</h', 1)[0]!.replace(/<.*?>/g, ''))
-      const url = `chapters/${chapter}.html#${anchorOf(heading, taken)}`
-      const text = `${chapter.slice(0, 2)} ${heading.replace(/^\d\d · /, '')}`
+      const url = `${locate(relativePath)}#${anchorOf(heading, taken)}`
+      const text = `${label} ${heading.replace(/^\d\d · /, '')}`
       return /^(Further reading|Exercises)/.test(heading) ? [] : { link: { text, url }, html }
     })
 }

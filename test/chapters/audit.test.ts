@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join, posix } from 'node:path'
+import { dirname, join, posix } from 'node:path'
 import ts from 'typescript'
 import { describe, expect, it } from 'vitest'
 import {
@@ -10,8 +10,9 @@ import {
   tally,
   unknownSymbols,
 } from '../../scripts/book/audit.ts'
-import { chapters, exercisesOf } from '../../scripts/book/library.ts'
+import { chapters, exercisesOf, SMALL_ZOOKEEPER } from '../../scripts/book/library.ts'
 import { anchorOfName, isRulesPage, NAMED_LINK } from '../../scripts/book/rules.ts'
+import { unprintedLines } from '../../scripts/book/unprinted.ts'
 import { MUSEUM } from '../../src/simulator/index.ts'
 import { root } from '../../tools/root.ts'
 import { nodesOf, sources } from '../../tools/source.ts'
@@ -34,6 +35,7 @@ const documents = ['.', 'src', 'test', 'chapters', 'diagrams', 'exercises']
     ),
   )
   .filter((path) => path.endsWith('.md') && !path.includes('node_modules'))
+const pages = documents.filter((path) => dirname(path) === 'chapters')
 
 describe('the Markdown of this repository', () => {
   it.each<[string, (text: string, path: string) => string[]]>([
@@ -51,7 +53,7 @@ describe('the Markdown of this repository', () => {
   })
 })
 
-describe.each(documents.filter(isRulesPage))('%s', (path) => {
+describe.each(pages)('%s', (path) => {
   const text = fileAt(path)
 
   it('links to functions and tests that exist, each once in its file', () => {
@@ -60,7 +62,7 @@ describe.each(documents.filter(isRulesPage))('%s', (path) => {
       ([, name = '', file = '']) => anchorOfName(name, fileAt(join('chapters', file))) === null,
     )
 
-    expect(links.length).toBeGreaterThan(0)
+    if (isRulesPage(path)) expect(links.length).toBeGreaterThan(0)
     expect(dead.map(([link]) => link)).toEqual([])
   })
 
@@ -82,14 +84,14 @@ describe.each(documents.filter(isRulesPage))('%s', (path) => {
 
 it('a chapter names only source files that exist', () => {
   const files = new Set(
-    ['src', 'test', 'chapters', 'exercises', 'scripts', 'tools']
+    ['src', 'test', 'chapters', 'examples', 'exercises', 'scripts', 'tools']
       .flatMap((folder) => sources(folder))
       .map(({ path }) => posix.basename(path)),
   )
-  const missing = chapters('.md').flatMap((name) =>
-    [...fileAt(`chapters/${name}.md`).matchAll(/`(?:[\w-]+\/)*([\w-]+\.ts)`/g)]
+  const missing = pages.flatMap((path) =>
+    [...fileAt(path).matchAll(/`(?:[\w-]+\/)*([\w-]+\.ts)`/g)]
       .filter(([, file = '']) => !files.has(file))
-      .map(([quoted]) => `${name}: ${quoted}`),
+      .map(([quoted]) => `${path}: ${quoted}`),
   )
   expect(missing).toEqual([])
 })
@@ -175,10 +177,58 @@ describe('the audit', () => {
   })
 })
 
-/** The members of all exported classes, interfaces and objects of `src/`. */
+describe('a page about a program', () => {
+  const program = `import {
+  log,
+} from './log.ts'
+
+/** A door. */
+class Door {
+  open() {
+    log()
+  }
+
+  // It has the same body.
+  close() {
+    log()
+  }
+}
+function close() {}
+`
+
+  function unprinted(...selections: string[]): string[] {
+    const listings = selections.map((one) => `<!-- code: ${one} -->\n\`\`\`ts\n\`\`\`\n`)
+    return unprintedLines(listings.join('\n'), 'a.ts', program)
+  }
+
+  it('need not print imports, comments, blank lines or the end of a class', () => {
+    expect(unprinted('a.ts; line /class/', 'a.ts Door.open Door.close close')).toEqual([])
+  })
+
+  it('must print each line, even if it has printed an equal one', () => {
+    const withGap = 'a.ts Door; lines /class/ - /close/; line /}/'
+
+    expect(unprinted(withGap, 'b.ts close')).toEqual([
+      'a.ts:13: log()',
+      'a.ts:16: function close() {}',
+    ])
+  })
+
+  it.each([
+    ['open', '#L7-L9'],
+    ['Door', '#L6-L15'],
+    ['Door.close', '#L12-L14'],
+    ['close', null],
+    ['lock', null],
+  ])('links the name %s only if it has one declaration', (name, anchor) => {
+    expect(anchorOfName(`\`${name}\``, program)).toBe(anchor)
+  })
+})
+
+/** The members of all exported classes, interfaces and objects of the full and the small server. */
 function membersOf(): Map<string, Set<string>> {
   const found = new Map<string, Set<string>>()
-  for (const { tree } of sources('src')) {
+  for (const { tree } of [...sources('src'), ...sources(SMALL_ZOOKEEPER.folder)]) {
     for (const node of nodesOf(tree)) {
       if (
         !(ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) ||

@@ -22,6 +22,7 @@ describe('quotations', () => {
     ['a piece of code', 'code: a.ts f', 'function f() {\n  g()\n}\n'],
     ['lines of code', 'code: a.ts f; lines /g/ - /g/', '  g()\n'],
     ['two pieces of code', 'code: a.ts; line /const/; line /g/', 'const a = 1\n  // …\n  g()\n'],
+    ['two declarations', 'code: a.ts a f', 'const a = 1\n\nfunction f() {\n  g()\n}\n'],
     ['a whole file', 'code: a.ts', CODE],
     [
       'the first scenes',
@@ -46,6 +47,15 @@ describe('quotations', () => {
     for (const before of ['', 'x\n', 'x\n\ny\n'])
       expect(renewed(block(source, before), sources)).toBe(block(source, content))
     expect(renewed(block(source, content), sources)).toBe(block(source, content))
+  })
+
+  it('take lines of a long file, but not all of it', () => {
+    const long = { ...sources, fileAt: () => 'x\n'.repeat(101) }
+
+    expect(renewed(block('code: a.ts; line /x/', ''), long)).toContain('\nx\n')
+    expect(() => renewed(block('code: a.ts', ''), long)).toThrow(
+      'a.ts has 101 lines: name the piece to quote',
+    )
   })
 
   it('leave a live block alone that differs in numbers only', () => {
@@ -132,14 +142,11 @@ describe('an excerpt', () => {
     ['Peer.constructor', 'constructor() {}'],
     ['Peer.step', 'step(): void {\n  if (a) {\n    b()\n  }\n}'],
   ])('is the piece that is named %s, without its comment', (name, piece) => {
-    expect(excerpt('a.ts', text, name)).toBe(piece)
+    expect(excerpt('a.ts', text, [name]).map((line) => line.text)).toEqual(piece.split('\n'))
   })
 
   it('throws if the declaration does not exist', () => {
-    expect(() => excerpt('a.ts', text, 'Peer.jump')).toThrow('a.ts has no Peer.jump')
-    expect(() => excerpt('a.ts', 'x\n'.repeat(101), undefined)).toThrow(
-      'a.ts has 101 lines: name the piece to quote',
-    )
+    expect(() => excerpt('a.ts', text, ['Peer.jump'])).toThrow('a.ts has no Peer.jump')
   })
 })
 

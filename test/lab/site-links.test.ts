@@ -16,6 +16,7 @@ coursePlugin(markdown, locate, sourceOf)
 
 describe('Markdown in the site', () => {
   const render = (text: string) => markdown.render(text, { relativePath: 'docs/backup.md' })
+  const renderChapter = (text: string) => markdown.render(text, { relativePath: 'chapters/a.md' })
 
   it('links paths, files and folders to their pages', () => {
     const html = render('`src/zab/leader.ts`, [Zab](../src/zab/), [home](../README.md#use)')
@@ -39,6 +40,25 @@ describe('Markdown in the site', () => {
     expect(render('`commitInOrder`')).not.toContain('href')
     const html = render('<!-- code: src/zab/broadcast.ts -->\n\n`commitInOrder`, `commit`')
     expect(html.match(/broadcast\.ts\.html#L\d+-L\d+/g)).toHaveLength(1)
+  })
+
+  it('opens the function that a chapter’s link names, and links the others of its file', () => {
+    const html = renderChapter('[`onAck`](../src/zab/broadcast.ts) calls `commitInOrder`.')
+    const lines = fileAt('src/zab/broadcast.ts').split('\n')
+    const opened = [...html.matchAll(/#L(\d+)/g)].map(([, first]) => lines[Number(first) - 1])
+
+    expect(opened).toEqual([
+      expect.stringContaining('function onAck('),
+      expect.stringContaining('function commitInOrder('),
+    ])
+  })
+
+  it('does not link a method of the small ZooKeeper to its namesake in the full server', () => {
+    const text = '<!-- code: src/election/election.ts -->\n\n`beginRound`'
+    const small = '<!-- code: exercises/build/reference/election.ts -->\n\n'
+
+    expect(renderChapter(text)).toContain('href')
+    expect(renderChapter(small + text)).not.toContain('href')
   })
 
   it('publishes no hints and nothing outside the project’s folders', () => {
