@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { root } from '../../tools/root.ts'
 
-/** The commit of each version, oldest first. The versions are named as in `docs/upgrading.md`. */
+/** The commit of each version, oldest first. Two version numbers were released twice. */
 export const RELEASES = {
   '0.1.0': '8e5b1520',
   '0.1.0, second release': '16fdb9ab',
@@ -12,6 +12,7 @@ export const RELEASES = {
   '0.4.0': 'a8a566a6',
   '0.5.0': '6c478be6',
   '0.6.0': '094da6b1',
+  '0.7.0': 'f23e4d21',
 }
 
 export type Version = keyof typeof RELEASES
