@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { createPeer } from '../../src/peer/index.ts'
@@ -11,6 +12,8 @@ import {
   searchOptions,
   violations,
 } from '../../src/simulator/index.ts'
+import { guaranteeOf } from '../../tools/guarantees.ts'
+import { root } from '../../tools/root.ts'
 
 /** Written by `npm run regenerate`. */
 const findings: Record<string, Finding> = JSON.parse(
@@ -64,6 +67,17 @@ describe('the museum', { timeout: 120_000 }, () => {
       })
     },
   )
+
+  it('explains a bug and its harm with --only', () => {
+    const [name, exhibit, finding] = found.find(([name]) => name === 'session-ids-again')!
+
+    const args = ['--import', 'tsx', 'scripts/museum.ts', '--only', name]
+    const printed = execFileSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
+
+    expect(printed).toContain(exhibit.description)
+    expect(printed).toContain('was given out twice')
+    expect(printed).toContain(guaranteeOf(finding.checker))
+  })
 
   it('does not take an error of the patch for a catch', () => {
     const [, exhibit, finding] = found.find(([name]) => name === 'commit-out-of-order')!

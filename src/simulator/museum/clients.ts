@@ -178,7 +178,8 @@ export const clientExhibits: readonly Exhibit[] = [
   },
   {
     name: 'sequence-from-child-count',
-    description: 'The number of a sequential znode is the number of its siblings.',
+    description:
+      'The leader numbers a sequential znode, and sets its parent’s cversion, by counting siblings.',
     ticket: null,
     checkers: ['specification', 'client-order'],
     patch: (peer) =>
