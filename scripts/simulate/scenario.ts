@@ -18,7 +18,8 @@ import type { Watchdog } from './watchdog.ts'
 /** Returns the exit code: 0 if all guarantees hold, 1 if one is violated, 2 for an invalid file. */
 export function runScenario(file: string, verbose: boolean, watchdog: Watchdog): number {
   try {
-    const scenario = parseScenario(readText(file))
+    const text = readText(file)
+    const scenario = parseScenario(text)
     if (scenario.lines.length === 0)
       throw new ScenarioError('the scenario has no events; begin with ‘start all’')
     const { variant } = scenario
@@ -27,6 +28,11 @@ export function runScenario(file: string, verbose: boolean, watchdog: Watchdog):
       const names = MUSEUM.map(({ name }) => name).join(', ')
       throw new ScenarioError(`the museum has no exhibit ‘${variant.name}’; it has ${names}`)
     }
+
+    // The opening comment tells the reader what to look for.
+    const [comment] = /^(#.*\r?\n)+/.exec(text.trimStart()) ?? []
+    if (comment !== undefined) console.log(comment)
+
     watchdog.begin(scenario.seed)
     const holds = play(scenario, createPeer, verbose)
     if (exhibit !== undefined) {

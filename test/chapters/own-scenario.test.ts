@@ -23,6 +23,7 @@ describe('simulate --scenario', () => {
   it('plays the template of its page as PowerShell saves it, and again with a bug', () => {
     const text = `\ufeff${template}variant diff-instead-of-trunc\n`.replaceAll('\n', '\r\n')
     const { status, stdout } = simulate(Buffer.from(text, 'utf16le'))
+    expect(stdout).toMatch(/^# What happens to a sale/)
     expect(stdout).toContain('read ben /seat-2  → NONODE\n\nall guarantees hold\n')
     expect(stdout).toMatch(/with the bug diff-instead-of-trunc[\s\S]*\n✗ /)
     expect(status).toBe(0)
