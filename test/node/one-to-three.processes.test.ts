@@ -18,7 +18,7 @@ it('one server becomes three and one again, twice', { timeout: 240_000 }, async 
       await using zk = createClient({ servers: address })
       written.push(`/n${written.length}`)
       await zk.create(written.at(-1)!)
-      for (const path of written) expect(await zk.exists(path), path).not.toBeNull()
+      for (const path of written) expect((await zk.exists(path)).stat, path).not.toBeNull()
     }
   }
 
