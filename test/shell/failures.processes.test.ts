@@ -137,6 +137,26 @@ it.each([
   expect(err[0]).toBe(hint)
 })
 
+it.each([
+  'create /none/child data world:anyone:r',
+  'ls /none true',
+  'get /none true',
+  'stat /none true',
+  'getEphemerals /none',
+  'addauth digest ada:secret',
+  'addWatch /none',
+  'setquota -n 1 /none',
+  'delquota /none',
+  'printwatches off',
+])('%s gets no hint, because the command uses each argument', async (line) => {
+  const hints: string[] = []
+  const { shell } = await open({ warn: (message) => hints.push(message) })
+
+  await shell.executeLine(line)
+
+  expect(hints).toEqual([])
+})
+
 it('a failed deleteall names its cause, but exits with 0 like zkCli.sh', async () => {
   await using zk = createClient(ensemble.connectString)
   await zk.create('/jobs/one', { parents: true })
