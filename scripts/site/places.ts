@@ -62,6 +62,9 @@ export function sourceOf(place: string): string {
 
 /** The URL of a path relative to the site's root; null if the site cannot show it. */
 export function locate(path: string): string | null {
+  // TypeDoc makes the reference's front page from this file.
+  if (path === 'site/api.md') return 'api/index.html'
+
   const entry = entryOf(path)
   if (entry === null) return null
   return isPicture(entry) ? entry : placeOf(entry).replace(/\.md$/, '.html')

@@ -72,12 +72,19 @@ export function describeManual(project: () => string): void {
     }
 
     const programs = ['docs/client.md', 'docs/recipes.md'].flatMap(programsIn)
-    it.each(programs)('%s: the program prints what the page says', async (_, program, output) => {
-      const text = program
-        .replaceAll('127.0.0.1:2181', ensemble.connectString)
-        .replaceAll('127.0.0.1:2281', `127.0.0.1:${securePort}`)
-      expect(await outputAndCodeOf(text)).toEqual([output, 0])
-    })
+    it.each(programs)(
+      '%s: the program prints what the page says',
+      async (title, program, output) => {
+        const text = program
+          .replaceAll('127.0.0.1:2181', ensemble.connectString)
+          .replaceAll('127.0.0.1:2281', `127.0.0.1:${securePort}`)
+        expect(await outputAndCodeOf(text)).toEqual([output, 0])
+
+        // A recipe may keep its state, as a counter does.
+        const again = title.startsWith('docs/recipes.md') ? expect.any(String) : output
+        expect(await outputAndCodeOf(text), 'the second run').toEqual([again, 0])
+      },
+    )
 
     it('has a program on node-zookeeper-client that closes its client, and passes', async () => {
       const [, program] = programsIn('docs/testing.md').find(([title]) =>
