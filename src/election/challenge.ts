@@ -1,4 +1,7 @@
-/** Which of two servers keeps the connection between them. */
+/**
+ * Which of two servers keeps the connection between them. "Keep the newer one" would not work: if
+ * both connect at once, each would close its own, and both connections would be lost.
+ */
 import type { Sid } from '../kernel/index.ts'
 
 /**

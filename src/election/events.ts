@@ -7,7 +7,9 @@ import type { InitialMessage, Notification, ServerState } from '../wire/index.ts
 export interface Vote {
   readonly leader: Sid
   readonly zxid: Zxid
+  /** The round. Unlike an epoch, it is never persisted, and starts again when the server does. */
   readonly electionEpoch: bigint
+  /** The epoch of the candidate. */
   readonly peerEpoch: Epoch
   /** The state of the server that cast the vote. */
   readonly state: ServerState

@@ -16,7 +16,8 @@ const CREATES: ReadonlySet<number> = new Set([
  * sent them: requests behind an uncommitted write wait, while other sessions keep reading.
  *
  * A committed transaction answers a request at this server if it matches the oldest waiting write
- * of its session. Source: `CommitProcessor`.
+ * of its session. Source: `CommitProcessor`, most of whose difficulty comes from threads that read
+ * while it commits.
  */
 export class CommitProcessor {
   private readonly next: FinalRequestProcessor

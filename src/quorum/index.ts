@@ -41,10 +41,10 @@
  * each other ({@link parseConfiguration}, {@link formatConfiguration}).
  *
  * Differences from Java. Java's majority trusts its callers to pass voters only. Here each verifier
- * ignores all other servers, so the observer bug above cannot happen. Java throws an exception if
- * you ask for the weight of an unknown server. Here it is 0. Negative weights, which would break
- * the rule, are refused, and so are weights without groups. Java's third kind of quorum, for two
- * servers with an oracle, is missing.
+ * ignores all other servers, so the observer bug above cannot happen. For an unknown server, Java's
+ * majority gives a weight of 1, and its hierarchy throws. Here it is 0. Negative weights, which
+ * would break the rule, are refused, and so are weights without groups. Java's third kind of quorum
+ * is missing: there, one of two servers reads a file, the oracle, to learn if it may go on alone.
  *
  * Chapter: `chapters/01-quorums.md`. Source: `org.apache.zookeeper.server.quorum.flexible`,
  * `SyncedLearnerTracker`, `QuorumPeerConfig`; Gifford, *Weighted Voting for Replicated Data* (SOSP

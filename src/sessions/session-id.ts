@@ -23,7 +23,8 @@ const CONTAINER_OWNER = -(1n << 63n)
  * zeros that leave room for counting. So two servers do not give out the same id, and neither do
  * two runs of one server. Source: `SessionTrackerImpl.initializeNextSessionId`.
  *
- * @param elapsed the monotonic clock at the start of the server
+ * @param elapsed the monotonic clock at the start of the server. Ours begins at the date and time.
+ *   Java's begins again when the machine reboots, so Java may reuse the id of a long-gone session.
  */
 export function initialSessionId(sid: Sid, elapsed: Millis): SessionId {
   const time = (BigInt(Math.floor(elapsed)) & 0xff_ffff_ffffn) << 16n

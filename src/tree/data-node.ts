@@ -79,6 +79,8 @@ export function newStat(zxid: bigint, time: bigint, ephemeralOwner: bigint): Sta
 /**
  * The stat that a client sees. Its cversion counts child creations plus deletions. Every deleted
  * child was created first, so that sum is twice the creations minus the remaining children.
+ * A stored count of deletions would rise again whenever a restart replays a delete. The count of
+ * creations does not, because each create transaction contains its exact value.
  * Containers and nodes with a time to live show no owner.
  * Source: `DataNode.copyStat`.
  */
