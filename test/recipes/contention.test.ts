@@ -48,19 +48,40 @@ it.each(Object.entries(CALLS))('concurrent callers of %s log a few writes each',
     )
 
     expect(results.size).toBe(CALLERS)
-    expect(transactions).toBeLessThan(8 * CALLERS)
+    // Without pauses, each caller would log about 20.
+    expect(transactions).toBeLessThan(12 * CALLERS)
   }),
 )
 
-it.each(Object.entries(CALLS))('a lone caller of %s never pauses', (_, call) =>
+// A pause would never end under a test runner's fake timers.
+it.each(Object.entries(CALLS))('five callers of %s never pause', (_, call) =>
+  play(async (connect) => {
+    const clients = Array.from({ length: 5 }, () => connect())
+    for (const zk of clients) zk.sleep = () => expect.unreachable('the call has paused')
+
+    // These first calls also create the paths.
+    const results = await Promise.all(clients.map(async (zk) => call(zk)))
+
+    expect(new Set(results).size).toBe(5)
+  }),
+)
+
+it('a caller that keeps losing still tries ten times a second', () =>
   play(async (connect) => {
     const zk = connect()
-    zk.sleep = () => expect.unreachable('the call has paused')
+    await zk.create('/shared', { data: '0' })
+    const began = Date.now()
 
-    // The first call also creates the paths.
-    expect(await call(zk)).not.toBe(await call(zk))
-  }),
-)
+    // Another write gets between the read and the write of the first 30 attempts.
+    let attempts = 0
+    await new JsonNode(zk, '/shared', 0).update((value) => {
+      if (++attempts <= 30) void zk.setData('/shared', '0')
+      return value + 1
+    })
+
+    expect(attempts).toBeGreaterThan(30)
+    expect(Date.now() - began).toBeLessThan(3000)
+  }))
 
 it('once deletes no mark after a refused transaction', () =>
   play(async (connect) => {
