@@ -118,8 +118,8 @@ function lineOf({ program, server, text, reply, fault }: Request): string {
 }
 
 function formatPlan({ seed, faults }: Plan): string {
-  const parts = faults.map(
-    ({ program, request, name, ms }) => `${program}#${request} ${name}${ms > 0 ? ` ${ms}` : ''}`,
+  const parts = faults.map(({ program, request, name, ms, variant }) =>
+    [`${program}#${request}`, name, ms, variant].filter(Boolean).join(' '),
   )
   return [`seed ${seed}`, ...parts].join(', ')
 }
@@ -132,10 +132,12 @@ export function parsePlan(text: string): Plan {
   const [, seed] = /^seed (-?\d+)$/.exec(first) ?? []
   expectArgument(seed !== undefined, 'repeat', expected, text)
   const faults = parts.map((part) => {
-    const [, program = '', request, name = '', ms = 0] =
-      /^(\S+)#(\d+) (\S+)(?: (\d{1,9}))?$/.exec(part) ?? []
+    const [, program = '', request, name = '', ms = 0, variant] =
+      /^(\S+)#(\d+) (\S+)(?: (\d{1,9}))?(?: (\S+))?$/.exec(part) ?? []
     expectArgument(Object.hasOwn(PROGRAM_FAULTS, name), 'repeat', expected, text)
-    return { name: name as FaultName, program, request: Number(request), ms: Number(ms) }
+    const kind = PROGRAM_FAULTS[name as FaultName]
+    expectArgument(variant === undefined || variant === kind.variant, 'repeat', expected, text)
+    return { name: name as FaultName, program, request: Number(request), ms: Number(ms), variant }
   })
   return { seed: BigInt(seed), faults }
 }
