@@ -10,7 +10,8 @@ const ROUND_TIMEOUT = 1000
 
 export class Election {
   private vote: Vote
-  private roundStart = 0
+  private roundStart: number
+  private isWaitingForDisk = false
   /** The candidate of each other server, in this round. */
   private readonly votes = new Map<number, number>()
   private readonly kit: Kit<Vote>
@@ -19,47 +20,78 @@ export class Election {
   constructor(kit: Kit<Vote>, onElected: (leader: number) => void) {
     this.kit = kit
     this.onElected = onElected
-    this.vote = this.beginRound(1)
-  }
-
-  /** Starts to look for a leader again. */
-  restart(): void {
-    this.vote = this.beginRound(this.vote.round + 1)
-  }
-
-  onTick(): void {
-    const { kit } = this
-    if (this.vote.state !== 'LOOKING') return
-    const supporters = [...this.votes.values()].filter((leader) => leader === kit.id)
-    if (this.vote.leader === kit.id && isQuorum(kit, supporters.length + 1)) {
-      this.vote = { ...this.vote, state: 'LEADING' }
-      this.onElected(kit.id)
-    } else if (kit.now - this.roundStart > ROUND_TIMEOUT) this.restart()
-    // Votes can be lost, so a server repeats its vote until it has a leader.
-    for (const server of kit.servers) if (server !== kit.id) kit.send(server, this.vote)
+    this.vote = voteForSelf(kit, 1)
+    this.roundStart = kit.now
   }
 
   onVote(from: number, other: Vote): void {
-    if (this.vote.state !== 'LOOKING') {
-      if (other.state === 'LOOKING') this.kit.send(from, this.vote)
-    } else if (other.state === 'LEADING') {
-      this.vote = { ...other, state: 'FOLLOWING' }
-      this.onElected(from)
-    } else if (other.state === 'LOOKING' && other.round >= this.vote.round) {
-      if (other.round > this.vote.round) this.vote = this.beginRound(other.round)
-      if (isBetter(other, this.vote)) this.vote = other
-      this.votes.set(from, other.leader)
+    if (this.isWaitingForDisk) return
+
+    const isLooking = this.vote.state === 'LOOKING'
+    if (isLooking && other.state === 'LOOKING') this.consider(from, other)
+    else if (isLooking && other.state === 'LEADING') this.follow(other)
+    else if (other.state === 'LOOKING') this.kit.send(from, this.vote)
+  }
+
+  private consider(from: number, other: Vote): void {
+    if (other.round < this.vote.round) return
+    if (other.round > this.vote.round) this.beginRound(other.round)
+
+    if (isBetter(other, this.vote)) this.vote = other
+    this.votes.set(from, other.leader)
+  }
+
+  private beginRound(round: number): void {
+    this.votes.clear()
+    this.vote = voteForSelf(this.kit, round)
+    this.roundStart = this.kit.now
+  }
+
+  onTick(): void {
+    if (this.vote.state !== 'LOOKING') return
+    if (this.hasWon()) return this.lead()
+    if (this.kit.now - this.roundStart > ROUND_TIMEOUT) this.beginRound(this.vote.round + 1)
+
+    // Votes can be lost, so a server repeats its vote until it has a leader.
+    this.sendVote()
+  }
+
+  private hasWon(): boolean {
+    const candidates = [this.vote.leader, ...this.votes.values()]
+    const forThisServer = candidates.filter((leader) => leader === this.kit.id)
+    return this.vote.leader === this.kit.id && isQuorum(this.kit, forThisServer.length)
+  }
+
+  private lead(): void {
+    this.vote = { ...this.vote, state: 'LEADING' }
+    this.onElected(this.kit.id)
+    this.sendVote()
+  }
+
+  private follow(winner: Vote): void {
+    this.vote = { ...winner, state: 'FOLLOWING' }
+    this.onElected(winner.leader)
+  }
+
+  private sendVote(): void {
+    for (const server of this.kit.servers) {
+      if (server !== this.kit.id) this.kit.send(server, this.vote)
     }
   }
 
-  /** Forgets all votes, and returns a vote for this server. */
-  private beginRound(round: number): Vote {
-    const { id, disk, now } = this.kit
-    this.votes.clear()
-    this.roundStart = now
-    const position = { epoch: disk.currentEpoch, zxid: disk.lastZxid }
-    return { kind: 'VOTE', state: 'LOOKING', round, leader: id, ...position }
+  /** Looks for a leader again. A server whose disk hangs stays out: it could win, but not lead. */
+  restart(): void {
+    this.isWaitingForDisk = true
+    this.kit.disk.sync(() => {
+      this.isWaitingForDisk = false
+      this.beginRound(this.vote.round + 1)
+    })
   }
+}
+
+function voteForSelf({ id, disk }: Kit<Vote>, round: number): Vote {
+  const position = { epoch: disk.currentEpoch, zxid: disk.lastZxid }
+  return { kind: 'VOTE', state: 'LOOKING', round, leader: id, ...position }
 }
 
 function isBetter(a: Vote, b: Vote): boolean {

@@ -2,7 +2,7 @@
  * Follows one leader over one link. The follower has one rule: what it promises or acknowledges is
  * on its disk first. If anything goes wrong, it gives up, and the server starts a new election.
  */
-import type { Kit, Link } from '../kit.ts'
+import type { Kit, Link, Txn } from '../kit.ts'
 import { logAfter, type Message, PEER_TIMEOUT } from './protocol.ts'
 import { Service } from './service.ts'
 import { Tree } from './tree.ts'
@@ -21,31 +21,70 @@ export class Follower {
     this.kit = kit
     this.giveUp = giveUp
     this.lastHeard = kit.now
+
     this.link = kit.connect(leader)
     this.link.send({ kind: 'FOLLOWERINFO', acceptedEpoch: kit.disk.acceptedEpoch })
   }
 
   onLinkMessage(link: Link<Message>, message: Message): void {
-    const { disk } = this.kit
     if (link !== this.link) return link.close()
     this.lastHeard = this.kit.now
+
     switch (message.kind) {
       case 'LEADERINFO':
         return this.promise(message.epoch)
       case 'NEWLEADER':
-        disk.truncate(message.truncateTo)
-        for (const txn of message.txns) disk.append(txn)
-        // The epoch comes last. With the epoch but not the log, a server could win an election.
-        disk.currentEpoch = message.epoch
-        return this.ack()
+        return this.enterEpoch(message.epoch, message.truncateTo, message.txns)
       case 'PROPOSAL':
-        disk.append(message.txn)
+        this.kit.disk.append(message.txn)
         return this.ack()
       case 'COMMIT':
-        return this.commit(message.zxid)
+        this.service ??= this.serve()
+        return this.commit(this.service, message.zxid)
       case 'PING':
         link.send({ kind: 'PING', sessions: [...this.touched] })
         this.touched.clear()
+    }
+  }
+
+  private promise(epoch: number): void {
+    const { disk } = this.kit
+    if (epoch < disk.acceptedEpoch) return this.giveUp('a later epoch was promised')
+
+    const isNewPromise = epoch > disk.acceptedEpoch
+    disk.acceptedEpoch = epoch
+
+    const { currentEpoch, lastZxid } = disk
+    disk.sync(() => this.link.send({ kind: 'ACKEPOCH', isNewPromise, currentEpoch, lastZxid }))
+  }
+
+  private enterEpoch(epoch: number, truncateTo: bigint, missing: readonly Txn[]): void {
+    const { disk } = this.kit
+    disk.truncate(truncateTo)
+    for (const txn of missing) disk.append(txn)
+
+    // The epoch comes last. With the epoch but not the log, a server could win an election.
+    disk.currentEpoch = epoch
+    this.ack()
+  }
+
+  private ack(): void {
+    // Read the zxid now. When the sync is done, the log may be longer than what was synced.
+    const zxid = this.kit.disk.lastZxid
+    this.kit.disk.sync(() => this.link.send({ kind: 'ACK', zxid }))
+  }
+
+  private serve(): Service {
+    this.kit.announce('follower')
+    return new Service(new Tree([]), {
+      submit: (session, request) => this.link.send({ kind: 'REQUEST', session, request }),
+      touch: (session) => this.touched.add(session),
+    })
+  }
+
+  private commit(service: Service, zxid: bigint): void {
+    for (const txn of logAfter(this.kit, service.tree.zxid)) {
+      if (txn.zxid <= zxid) service.apply(txn)
     }
   }
 
@@ -60,33 +99,5 @@ export class Follower {
   stop(): void {
     this.service?.stop()
     this.link.close()
-  }
-
-  private promise(epoch: number): void {
-    const { disk } = this.kit
-    if (epoch < disk.acceptedEpoch) return this.giveUp('a later epoch was promised')
-    const isNewPromise = epoch > disk.acceptedEpoch
-    disk.acceptedEpoch = epoch
-    const { currentEpoch, lastZxid } = disk
-    disk.sync(() => this.link.send({ kind: 'ACKEPOCH', isNewPromise, currentEpoch, lastZxid }))
-  }
-
-  private ack(): void {
-    // Read the zxid now. When the sync is done, the log may be longer than what was synced.
-    const zxid = this.kit.disk.lastZxid
-    this.kit.disk.sync(() => this.link.send({ kind: 'ACK', zxid }))
-  }
-
-  private commit(zxid: bigint): void {
-    if (this.service === null) {
-      this.service = new Service(new Tree([]), {
-        submit: (session, request) => this.link.send({ kind: 'REQUEST', session, request }),
-        touch: (session) => this.touched.add(session),
-      })
-      this.kit.announce('follower')
-    }
-    for (const txn of logAfter(this.kit, this.service.tree.zxid)) {
-      if (txn.zxid <= zxid) this.service.apply(txn)
-    }
   }
 }

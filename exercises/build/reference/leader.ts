@@ -28,8 +28,11 @@ export class Leader {
   /** Null until a quorum has the leader's log. */
   service: Service | null = null
   private preparer: Preparer | null = null
-  private phase: 'choosing' | 'persisting' | 'discovery' | 'leading' | 'stopped' = 'choosing'
+  private phase: 'discovery' | 'synchronization' | 'broadcast' | 'stopped' = 'discovery'
+  /** 0 until it is chosen. */
   private epoch = 0
+  /** True once the leader's own promise is on its disk. */
+  private hasPromised = false
   /** The leader's own log is on its disk up to this zxid. */
   private acked: bigint | undefined
   private readonly peers = new Map<number, Peer>()
@@ -46,15 +49,17 @@ export class Leader {
 
   onLinkMessage(link: Link<Message>, message: Message): void {
     if (message.kind === 'FOLLOWERINFO') return this.onFollowerInfo(link, message.acceptedEpoch)
+
     const peer = this.peers.get(link.peer)
     if (peer?.link !== link) return link.close()
     peer.lastHeard = this.kit.now
+
     switch (message.kind) {
       case 'ACKEPOCH':
         return this.onAckEpoch(peer, message)
       case 'ACK':
         peer.acked = message.zxid
-        return this.commit()
+        return this.countAcks()
       case 'REQUEST':
         return this.preparer?.submit(link.peer, message.session, message.request)
       case 'PING':
@@ -62,107 +67,115 @@ export class Leader {
     }
   }
 
-  onLinkClosed(link: Link<Message>): void {
-    if (this.peers.get(link.peer)?.link === link) this.peers.delete(link.peer)
-  }
-
-  onTick(): void {
-    const { kit } = this
-    for (const { link, lastHeard } of this.peers.values()) {
-      if (kit.now - lastHeard <= PEER_TIMEOUT) link.send({ kind: 'PING', sessions: [] })
-      else {
-        link.close()
-        this.peers.delete(link.peer)
-      }
-    }
-    const hasQuorum = this.service !== null && isQuorum(kit, this.peers.size + 1)
-    if (hasQuorum) this.preparer?.expireSessions()
-    else if (kit.now - this.startedAt > PEER_TIMEOUT) this.giveUp('no quorum follows')
-  }
-
-  stop(): void {
-    this.phase = 'stopped'
-    this.service?.stop()
-    for (const { link } of this.peers.values()) link.close()
-  }
-
   // Discovery.
 
   private onFollowerInfo(link: Link<Message>, acceptedEpoch: number): void {
     this.peers.get(link.peer)?.link.close()
     this.peers.set(link.peer, { link, acceptedEpoch, lastHeard: this.kit.now, isForwarding: false })
-    if (this.phase === 'choosing') this.chooseEpoch()
+    if (this.epoch === 0) return this.chooseEpoch()
+
     // This follower can never join this epoch. Only a later epoch takes it back in.
-    else if (acceptedEpoch > this.epoch) this.giveUp('a follower has promised a later epoch')
-    else if (this.phase !== 'persisting') link.send({ kind: 'LEADERINFO', epoch: this.epoch })
+    if (acceptedEpoch > this.epoch) return this.giveUp('a follower has promised a later epoch')
+    if (this.hasPromised) link.send({ kind: 'LEADERINFO', epoch: this.epoch })
   }
 
   /** Every earlier leader had promises from a quorum, and one of its servers is in this quorum. */
   private chooseEpoch(): void {
     const { disk } = this.kit
-    if (!isQuorum(this.kit, this.peers.size + 1)) return
-    const promised = [...this.peers.values()].map((peer) => peer.acceptedEpoch)
-    this.epoch = Math.max(disk.acceptedEpoch, ...promised) + 1
-    this.phase = 'persisting'
+    const reported = [disk.acceptedEpoch, ...this.followers.map((peer) => peer.acceptedEpoch)]
+    if (!isQuorum(this.kit, reported.length)) return
+
+    this.epoch = Math.max(...reported) + 1
     disk.acceptedEpoch = this.epoch
+
     this.afterSync(() => {
-      this.phase = 'discovery'
-      for (const { link } of this.peers.values()) {
-        link.send({ kind: 'LEADERINFO', epoch: this.epoch })
-      }
+      this.hasPromised = true
+      for (const { link } of this.followers) link.send({ kind: 'LEADERINFO', epoch: this.epoch })
       this.countPromises()
     })
   }
 
   private onAckEpoch(peer: Peer, message: Extract<Message, { kind: 'ACKEPOCH' }>): void {
-    const { disk } = this.kit
     peer.promise = { isNew: message.isNewPromise, lastZxid: message.lastZxid }
-    if (this.phase === 'leading') return this.synchronize(peer)
+    if (this.phase !== 'discovery') return this.synchronize(peer)
+
+    // The follower may have committed transactions that this server lacks.
+    const { disk } = this.kit
     const theirs = { epoch: message.currentEpoch, zxid: message.lastZxid }
     const ours = { epoch: disk.currentEpoch, zxid: disk.lastZxid }
-    // The follower may have committed transactions that this server lacks.
-    if (isAhead(theirs, ours)) this.giveUp('a follower has a more recent log')
-    else this.countPromises()
+    if (isAhead(theirs, ours)) return this.giveUp('a follower has a more recent log')
+
+    this.countPromises()
   }
 
   /** An old promise does not count: it may have gone to a rival that chose the same epoch. */
   private countPromises(): void {
-    const promises = [...this.peers.values()].filter((peer) => peer.promise?.isNew)
-    if (!isQuorum(this.kit, promises.length + 1)) return
-    this.phase = 'leading'
-    this.kit.disk.currentEpoch = this.epoch
-    this.ackOwnLog()
-    for (const peer of this.peers.values()) this.synchronize(peer)
+    const promised = this.followers.filter((peer) => peer.promise?.isNew)
+    if (this.isQuorumWith(promised)) this.beginSynchronization()
   }
 
   // Synchronization.
+
+  private beginSynchronization(): void {
+    this.phase = 'synchronization'
+    this.kit.disk.currentEpoch = this.epoch
+    this.ackOwnLog()
+
+    for (const peer of this.followers) this.synchronize(peer)
+  }
 
   /** A zxid names one transaction for ever, so the logs are equal up to the last shared zxid. */
   private synchronize(peer: Peer): void {
     const { link, promise } = peer
     if (promise === undefined) return
-    const truncateTo = this.kit.disk.log.findLast((txn) => txn.zxid <= promise.lastZxid)?.zxid ?? 0n
+
+    const lastShared = this.kit.disk.log.findLast((txn) => txn.zxid <= promise.lastZxid)
+    const truncateTo = lastShared?.zxid ?? 0n
     const txns = logAfter(this.kit, truncateTo)
     link.send({ kind: 'NEWLEADER', epoch: this.epoch, truncateTo, txns })
+
     if (this.service !== null) link.send({ kind: 'COMMIT', zxid: this.service.tree.zxid })
     peer.isForwarding = true
   }
 
-  private serve(): void {
+  /** The leader's disk counts only after a sync, which also covers its currentEpoch. */
+  private ackOwnLog(): void {
+    const zxid = this.kit.disk.lastZxid
+    this.afterSync(() => {
+      this.acked = zxid
+      this.countAcks()
+    })
+  }
+
+  private countAcks(): void {
+    if (this.service !== null) this.commit(this.service)
+    else if (this.isOnQuorum(this.kit.disk.lastZxid)) this.beginBroadcast()
+  }
+
+  private isOnQuorum(zxid: bigint): boolean {
+    const acks = [this.acked, ...this.followers.map((peer) => peer.acked)]
+    const copies = acks.filter((acked) => acked !== undefined && acked >= zxid)
+    return isQuorum(this.kit, copies.length)
+  }
+
+  // Broadcast.
+
+  private beginBroadcast(): void {
     const { kit } = this
+    this.phase = 'broadcast'
+    this.forward({ kind: 'COMMIT', zxid: kit.disk.lastZxid })
+
     const future = new Tree(kit.disk.log)
     future.zxid = makeZxid(this.epoch, 0)
     const preparer = new Preparer(kit, future, (txn) => this.propose(txn))
     this.preparer = preparer
+
     this.service = new Service(new Tree(kit.disk.log), {
       submit: (session, request) => preparer.submit(kit.id, session, request),
       touch: (session) => preparer.touch(session),
     })
-    this.forward({ kind: 'COMMIT', zxid: kit.disk.lastZxid })
     kit.announce('leader')
   }
-
-  // Broadcast.
 
   private propose(txn: Txn): void {
     this.forward({ kind: 'PROPOSAL', txn })
@@ -170,33 +183,59 @@ export class Leader {
     this.ackOwnLog()
   }
 
-  /** The leader's disk counts like any other: only after a sync. */
-  private ackOwnLog(): void {
-    const zxid = this.kit.disk.lastZxid
-    this.afterSync(() => {
-      this.acked = zxid
-      this.commit()
-    })
-  }
-
   /** Commits, in order, what a quorum has on disk. */
-  private commit(): void {
-    const acks = [this.acked, ...[...this.peers.values()].map((peer) => peer.acked)]
-    const isOnQuorum = (zxid: bigint) =>
-      isQuorum(this.kit, acks.filter((acked) => acked !== undefined && acked >= zxid).length)
-    if (this.service === null) {
-      if (isOnQuorum(this.kit.disk.lastZxid)) this.serve()
-      return
-    }
-    for (const txn of logAfter(this.kit, this.service.tree.zxid)) {
-      if (!isOnQuorum(txn.zxid)) break
+  private commit(service: Service): void {
+    for (const txn of logAfter(this.kit, service.tree.zxid)) {
+      if (!this.isOnQuorum(txn.zxid)) break
       this.forward({ kind: 'COMMIT', zxid: txn.zxid })
-      this.service.apply(txn)
+      service.apply(txn)
     }
   }
 
   private forward(message: Message): void {
-    for (const { link, isForwarding } of this.peers.values()) if (isForwarding) link.send(message)
+    for (const { link, isForwarding } of this.followers) {
+      if (isForwarding) link.send(message)
+    }
+  }
+
+  // Failures.
+
+  onTick(): void {
+    this.dropSilentFollowers()
+    for (const { link } of this.followers) link.send({ kind: 'PING', sessions: [] })
+
+    const hasQuorum = this.phase === 'broadcast' && this.isQuorumWith(this.followers)
+    if (hasQuorum) this.preparer?.expireSessions()
+    else if (this.kit.now - this.startedAt > PEER_TIMEOUT) this.giveUp('no quorum follows')
+  }
+
+  private dropSilentFollowers(): void {
+    for (const { link, lastHeard } of this.followers) {
+      if (this.kit.now - lastHeard <= PEER_TIMEOUT) continue
+      link.close()
+      this.peers.delete(link.peer)
+    }
+  }
+
+  onLinkClosed(link: Link<Message>): void {
+    if (this.peers.get(link.peer)?.link === link) this.peers.delete(link.peer)
+  }
+
+  stop(): void {
+    this.phase = 'stopped'
+    this.service?.stop()
+    for (const { link } of this.followers) link.close()
+  }
+
+  // What all phases use.
+
+  private get followers(): Peer[] {
+    return [...this.peers.values()]
+  }
+
+  /** True if these followers and the leader itself are a quorum. */
+  private isQuorumWith(followers: readonly Peer[]): boolean {
+    return isQuorum(this.kit, followers.length + 1)
   }
 
   /** A sync can finish after this leader has given up. */

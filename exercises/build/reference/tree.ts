@@ -40,6 +40,7 @@ export class Tree {
   read(path: string): Result {
     const znode = this.znodes.get(path)
     if (znode === undefined) return { error: 'NONODE' }
+
     const { data, children, creations, ...fields } = znode
     const deletions = creations - children.size
     const sizes = { dataLength: data.length, numChildren: children.size }
@@ -51,32 +52,16 @@ export class Tree {
   prepare(session: bigint, request: WriteRequest): Change {
     if (request.op === 'createSession') return { kind: 'createSession', timeout: request.timeout }
     if (!this.sessions.has(session)) return refuse('SESSIONEXPIRED')
+
     switch (request.op) {
-      case 'create': {
-        const parent = this.znodes.get(parentOf(request.path))
-        if (parent === undefined) return refuse('NONODE')
-        if (parent.ephemeralOwner !== 0n) return refuse('NOCHILDRENFOREPHEMERALS')
-        const suffix = request.sequential ? String(parent.creations).padStart(10, '0') : ''
-        const path = request.path + suffix
-        if (this.znodes.has(path)) return refuse('NODEEXISTS')
-        const { data, ephemeral } = request
-        return { kind: 'create', path, data, ephemeral, parentCreations: parent.creations + 1 }
-      }
+      case 'create':
+        return this.prepareCreate(request)
       case 'setData':
-      case 'delete': {
-        const { path, version } = request
-        const znode = this.znodes.get(path)
-        if (znode === undefined) return refuse('NONODE')
-        if (version !== -1 && version !== znode.version) return refuse('BADVERSION')
-        if (request.op === 'setData') {
-          return { kind: 'setData', path, data: request.data, version: znode.version + 1 }
-        }
-        return znode.children.size > 0 ? refuse('NOTEMPTY') : { kind: 'delete', path }
-      }
-      case 'closeSession': {
-        const owned = [...this.znodes].filter(([, znode]) => znode.ephemeralOwner === session)
-        return { kind: 'closeSession', ephemerals: owned.map(([path]) => path) }
-      }
+        return this.prepareSetData(request.path, request.data, request.version)
+      case 'delete':
+        return this.prepareDelete(request.path, request.version)
+      case 'closeSession':
+        return this.prepareCloseSession(session)
       // A server that has applied this noop has also applied everything that came before it.
       case 'sync':
       case 'resumeSession':
@@ -84,13 +69,50 @@ export class Tree {
     }
   }
 
+  private prepareCreate(request: Extract<WriteRequest, { op: 'create' }>): Change {
+    const parent = this.znodes.get(parentOf(request.path))
+    if (parent === undefined) return refuse('NONODE')
+    if (parent.ephemeralOwner !== 0n) return refuse('NOCHILDRENFOREPHEMERALS')
+
+    const suffix = request.sequential ? String(parent.creations).padStart(10, '0') : ''
+    const path = request.path + suffix
+    if (this.znodes.has(path)) return refuse('NODEEXISTS')
+
+    const { data, ephemeral } = request
+    return { kind: 'create', path, data, ephemeral, parentCreations: parent.creations + 1 }
+  }
+
+  private prepareSetData(path: string, data: Uint8Array, expected: number): Change {
+    const znode = this.znodes.get(path)
+    if (znode === undefined) return refuse('NONODE')
+    if (expected !== -1 && expected !== znode.version) return refuse('BADVERSION')
+
+    return { kind: 'setData', path, data, version: znode.version + 1 }
+  }
+
+  private prepareDelete(path: string, expected: number): Change {
+    const znode = this.znodes.get(path)
+    if (znode === undefined) return refuse('NONODE')
+    if (expected !== -1 && expected !== znode.version) return refuse('BADVERSION')
+    if (znode.children.size > 0) return refuse('NOTEMPTY')
+
+    return { kind: 'delete', path }
+  }
+
+  private prepareCloseSession(session: bigint): Change {
+    const owned = [...this.znodes].filter(([, znode]) => znode.ephemeralOwner === session)
+    return { kind: 'closeSession', ephemerals: owned.map(([path]) => path) }
+  }
+
   /** Decides nothing and reads no clock, so the same history gives the same tree everywhere. */
   apply(txn: Txn): void {
     const { zxid, time, session } = txn
     this.zxid = zxid
+
     switch (txn.kind) {
       case 'create': {
         this.znodes.set(txn.path, newZnode(txn.data, zxid, time, txn.ephemeral ? session : 0n))
+
         const parent = this.existing(parentOf(txn.path))
         parent.children.add(nameOf(txn.path))
         parent.creations = txn.parentCreations
@@ -117,6 +139,7 @@ export class Tree {
 
   private remove(path: string, zxid: bigint): void {
     this.znodes.delete(path)
+
     const parent = this.existing(parentOf(path))
     parent.children.delete(nameOf(path))
     parent.pzxid = zxid

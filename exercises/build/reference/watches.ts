@@ -26,25 +26,10 @@ export class Watches {
       this.fireParent(txn.path)
     } else if (txn.kind === 'setData') {
       if (this.data.delete(txn.path)) this.client.notify('NodeDataChanged', txn.path)
-    } else if (txn.kind === 'delete') this.fireDeleted(txn.path)
-    else if (txn.kind === 'closeSession') for (const path of txn.ephemerals) this.fireDeleted(path)
-  }
-
-  /** Sets the watches of a client that has reconnected, or fires them if it missed a change. */
-  restore(request: Extract<ReadRequest, { op: 'setWatches' }>, tree: Tree): void {
-    for (const path of request.dataWatches) {
-      const { stat } = tree.read(path)
-      if (stat !== undefined && stat.mzxid <= request.lastZxidSeen) this.data.add(path)
-      else this.client.notify(stat === undefined ? 'NodeDeleted' : 'NodeDataChanged', path)
-    }
-    for (const path of request.existWatches) {
-      if (tree.read(path).stat === undefined) this.data.add(path)
-      else this.client.notify('NodeCreated', path)
-    }
-    for (const path of request.childWatches) {
-      const { stat } = tree.read(path)
-      if (stat !== undefined && stat.pzxid <= request.lastZxidSeen) this.children.add(path)
-      else this.client.notify(stat === undefined ? 'NodeDeleted' : 'NodeChildrenChanged', path)
+    } else if (txn.kind === 'delete') {
+      this.fireDeleted(txn.path)
+    } else if (txn.kind === 'closeSession') {
+      for (const path of txn.ephemerals) this.fireDeleted(path)
     }
   }
 
@@ -58,5 +43,25 @@ export class Watches {
   private fireParent(path: string): void {
     const parent = parentOf(path)
     if (this.children.delete(parent)) this.client.notify('NodeChildrenChanged', parent)
+  }
+
+  /** Sets the watches of a client that has reconnected, or fires them if it missed a change. */
+  restore(request: Extract<ReadRequest, { op: 'setWatches' }>, tree: Tree): void {
+    for (const path of request.dataWatches) {
+      const { stat } = tree.read(path)
+      if (stat !== undefined && stat.mzxid <= request.lastZxidSeen) this.data.add(path)
+      else this.client.notify(stat === undefined ? 'NodeDeleted' : 'NodeDataChanged', path)
+    }
+
+    for (const path of request.existWatches) {
+      if (tree.read(path).stat === undefined) this.data.add(path)
+      else this.client.notify('NodeCreated', path)
+    }
+
+    for (const path of request.childWatches) {
+      const { stat } = tree.read(path)
+      if (stat !== undefined && stat.pzxid <= request.lastZxidSeen) this.children.add(path)
+      else this.client.notify(stat === undefined ? 'NodeDeleted' : 'NodeChildrenChanged', path)
+    }
   }
 }
