@@ -63,7 +63,11 @@ export interface Client {
   close(): void
 }
 
-/** `xid` identifies a request within its session. */
+/**
+ * `xid` identifies a write within its connection. Clients count from 0 or 1, and some start again
+ * on each connection. For `createSession` and `resumeSession`, the kit draws one of a billion
+ * negative xids at random, so that xid can stand for the connection. No client sends the xid -1.
+ */
 export type Request = WriteRequest | ReadRequest
 
 /** The requests that become transactions. A `version` of -1 matches every version. */
@@ -174,6 +178,7 @@ export type Txn = Change & {
   readonly zxid: bigint
   readonly time: bigint
   readonly session: bigint
+  /** Lets the client's server find the request. The client never sees this field. */
   readonly xid: number
 }
 
@@ -226,6 +231,9 @@ export interface Disk {
   append(txn: Txn): void
   /** Calls `done` when all changes so far are durable. Callbacks run in the order of the calls. */
   sync(done: () => void): void
+
+  /** Stage 6. True while a `sync` is waiting for the disk. */
+  readonly isSyncing: boolean
 
   /** Stage 7. Removes the transactions whose zxid is greater than this one. */
   truncate(zxid: bigint): void

@@ -47,8 +47,8 @@ it('a follower may serve before it has set currentEpoch', async () => {
   const program = await loadReference(7, [
     [
       'follower.ts',
-      'disk.currentEpoch = message.epoch',
-      `this.waits = true; ${later} disk.currentEpoch = message.epoch; this.ack() })`,
+      'disk.currentEpoch = epoch',
+      `this.waits = true; ${later} disk.currentEpoch = epoch; this.ack() })`,
     ],
     ['follower.ts', 'private ack(): void {', 'ack() { if (this.waits) return'],
     ['follower.ts', 'stop(): void {', 'stop() { this.stopped = true'],
@@ -57,9 +57,9 @@ it('a follower may serve before it has set currentEpoch', async () => {
   expect(summaryOf(failureOf(program, 7, options))).toBe('passed')
 })
 
-it('the reference of stage 7 has at most 900 lines', () => {
+it('the reference of stage 7 has at most 975 lines', () => {
   const lines = [...flatten(referenceOf(7)).values()].join('').split('\n')
-  expect(lines.length).toBeLessThanOrEqual(900)
+  expect(lines.length).toBeLessThanOrEqual(975)
 })
 
 it('a solution written from the pages alone passes stage 7', async () => {

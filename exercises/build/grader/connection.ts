@@ -109,7 +109,7 @@ export class Connection extends Sender {
     this.lastZxidSeen = lastZxidSeen
     this.script = script
     this.host = host
-    // An xid identifies a request within its session, so a later connection must not repeat one.
+    // The stages let a program find a request by session and xid, so no xid may repeat.
     this.lastXid = session === 0n ? 0 : 100 * Math.ceil(host.ensemble.world.now)
 
     this.socket = host.open(address)

@@ -73,7 +73,7 @@ export const STAGE_2: readonly Rule[] = [
   ]),
   rule('A transaction answers only the request with its xid', 'outlives its connection', [
     'service.ts',
-    'queue[0]?.xid === txn.xid',
+    'txn.xid === connection.xid',
     'true',
   ]),
   rule('A client can come back with resumeSession', 'outlives its connection', [

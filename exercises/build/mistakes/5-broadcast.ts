@@ -153,13 +153,13 @@ export const STAGE_5: readonly Rule[] = [
   ]),
   rule("The leader refuses a write from a session's old server", 'a delayed write cannot', [
     'preparer.ts',
-    'this.owners.get(session) === server',
-    'true',
+    'this.owners.get(session) !== server',
+    'false',
   ]),
   rule('The leader is an old server like any other', 'one server at a time', [
     'preparer.ts',
-    'this.owners.get(session) === server',
-    'server === this.kit.id || this.owners.get(session) === server',
+    'this.owners.get(session) !== server',
+    'server !== this.kit.id && this.owners.get(session) !== server',
   ]),
   rule('resumeSession moves the session', 'one server at a time', [
     'preparer.ts',
@@ -181,7 +181,7 @@ export const STAGE_5: readonly Rule[] = [
   rule('An expiry skips the test for SESSIONMOVED', "a dead client's", [
     'preparer.ts',
     'this.order(session, EXPIRY_XID, change)',
-    "this.submit(this.kit.id, session, { op: 'closeSession', xid: 0 })",
+    "this.submit(this.kit.id, session, { op: 'closeSession', xid: -1 })",
   ]),
   rule('A follower gives up when its link ends', 'notices at once', [
     'follower.ts',

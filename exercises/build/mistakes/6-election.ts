@@ -18,8 +18,8 @@ export const STAGE_6: readonly Rule[] = [
   ]),
   rule('A server leads only with a quorum of votes', 'cannot win with its old votes', [
     'election.ts',
-    'isQuorum(kit, supporters.length + 1)',
-    '(isQuorum(kit, supporters.length + 1) || this.vote.round > 3)',
+    'isQuorum(this.kit, forThisServer.length)',
+    '(isQuorum(this.kit, forThisServer.length) || this.vote.round > 3)',
   ]),
   rule('A repeated vote counts once', 'a long life of five', [
     'election.ts',
@@ -28,7 +28,7 @@ export const STAGE_6: readonly Rule[] = [
   ]),
   rule('A round times out', 'the favourite dies', [
     'election.ts',
-    'kit.now - this.roundStart > ROUND_TIMEOUT',
+    'this.kit.now - this.roundStart > ROUND_TIMEOUT',
     'false',
   ]),
   rule('A new round forgets all votes', 'cannot win with its old votes', [
@@ -38,12 +38,12 @@ export const STAGE_6: readonly Rule[] = [
   ]),
   rule('A server joins a later round', 'the most recent log wins', [
     'election.ts',
-    'other.round >= this.vote.round',
-    'other.round === this.vote.round',
+    'other.round < this.vote.round',
+    'other.round !== this.vote.round',
   ]),
   rule('A vote of an earlier round is ignored', 'of an earlier round', [
     'election.ts',
-    ' && other.round >= this.vote.round',
+    'if (other.round < this.vote.round) return',
     '',
   ]),
   rule('A LEADING vote of any round counts', 'a minority has no leader', [
@@ -53,7 +53,7 @@ export const STAGE_6: readonly Rule[] = [
   ]),
   rule('A leader answers a LOOKING vote', 'a server that returns', [
     'election.ts',
-    "if (other.state === 'LOOKING') this.kit.send(from, this.vote)",
+    "else if (other.state === 'LOOKING') this.kit.send(from, this.vote)",
     '',
   ]),
   rule('A leader stays, whatever the round of a LOOKING vote', 'a long life', [
@@ -104,8 +104,8 @@ export const STAGE_6: readonly Rule[] = [
   ]),
   rule('A new leader gives each session a full timeout', 'a restart gives', [
     'preparer.ts',
-    'this.lastHeard.get(session)',
-    'this.lastHeard.get(session) ?? 0',
+    'this.kit = kit',
+    'this.kit = kit; for (const [id] of future.sessions) this.lastHeard.set(id, 0)',
   ]),
   rule('A server that leads again gives each session a full timeout again', 'a long life', [
     'preparer.ts',

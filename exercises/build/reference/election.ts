@@ -11,7 +11,6 @@ const ROUND_TIMEOUT = 1000
 export class Election {
   private vote: Vote
   private roundStart: number
-  private isWaitingForDisk = false
   /** The candidate of each other server, in this round. */
   private readonly votes = new Map<number, number>()
   private readonly kit: Kit<Vote>
@@ -25,9 +24,9 @@ export class Election {
   }
 
   onVote(from: number, other: Vote): void {
-    if (this.isWaitingForDisk) return
-
     const isLooking = this.vote.state === 'LOOKING'
+    if (isLooking && this.kit.disk.isSyncing) return
+
     if (isLooking && other.state === 'LOOKING') this.consider(from, other)
     else if (isLooking && other.state === 'LEADING') this.follow(other)
     else if (other.state === 'LOOKING') this.kit.send(from, this.vote)
@@ -48,7 +47,9 @@ export class Election {
   }
 
   onTick(): void {
-    if (this.vote.state !== 'LOOKING') return
+    // A server whose disk hangs stays out of the election: it could win, but not lead.
+    if (this.vote.state !== 'LOOKING' || this.kit.disk.isSyncing) return
+
     if (this.hasWon()) return this.lead()
     if (this.kit.now - this.roundStart > ROUND_TIMEOUT) this.beginRound(this.vote.round + 1)
 
@@ -79,13 +80,9 @@ export class Election {
     }
   }
 
-  /** Looks for a leader again. A server whose disk hangs stays out: it could win, but not lead. */
+  /** Looks for a leader again. */
   restart(): void {
-    this.isWaitingForDisk = true
-    this.kit.disk.sync(() => {
-      this.isWaitingForDisk = false
-      this.beginRound(this.vote.round + 1)
-    })
+    this.beginRound(this.vote.round + 1)
   }
 }
 

@@ -20,6 +20,8 @@ export interface Upstream {
 
 interface Connection {
   readonly client: Client
+  /** Marks this connection's writes. A client's own xids may repeat on its next connection. */
+  readonly xid: number
   /** The unanswered requests. If there are any, the first one is a write in flight. */
   readonly queue: Request[]
 }
@@ -40,7 +42,7 @@ export class Service {
     let connection = this.connections.get(client.session)
     if (connection?.client !== client) {
       connection?.client.close()
-      connection = { client, queue: [] }
+      connection = { client, xid: request.xid, queue: [] }
       this.connections.set(client.session, connection)
     }
     connection.queue.push(request)
@@ -57,16 +59,16 @@ export class Service {
     const connection = this.connections.get(txn.session)
     if (connection === undefined) return
     const { client, queue } = connection
-    const request = queue[0]?.xid === txn.xid ? queue.shift() : undefined
+    const request = txn.xid === connection.xid ? queue.shift() : undefined
     if (request === undefined) return
     client.reply(request, txn.zxid, this.resultOf(txn))
     this.advance(connection)
   }
 
   /** Answers reads up to the next write. The requests behind that write must see it, and wait. */
-  private advance({ client, queue }: Connection): void {
+  private advance({ client, xid, queue }: Connection): void {
     for (let request = queue[0]; request !== undefined; request = queue[0]) {
-      if (isWrite(request)) return this.upstream.submit(client.session, request)
+      if (isWrite(request)) return this.upstream.submit(client.session, { ...request, xid })
       client.reply(request, this.tree.zxid, this.read(request))
       queue.shift()
     }

@@ -33,7 +33,8 @@ export class Election {
 
   onTick(): void {
     const { kit } = this
-    if (this.vote.state !== 'LOOKING') return
+    // A server whose disk hangs stays out of the election: it could win, but not lead.
+    if (this.vote.state !== 'LOOKING' || kit.disk.isSyncing) return
     const supporters = [...this.votes.values()].filter((leader) => leader === kit.id)
     if (this.vote.leader === kit.id && isQuorum(kit, supporters.length + 1)) {
       this.vote = { ...this.vote, state: 'LEADING' }
@@ -46,6 +47,7 @@ export class Election {
   }
 
   onVote(from: number, other: Vote): void {
+    if (this.vote.state === 'LOOKING' && this.kit.disk.isSyncing) return
     if (this.vote.state !== 'LOOKING') {
       // ZooKeeper's servers join an ensemble only if a quorum names the same leader and epoch.
       const epoch = this.kit.disk.currentEpoch
