@@ -5,11 +5,11 @@
 import type { Mistake } from '../support/election-world.ts'
 
 /** No rounds: every vote of a LOOKING server counts in the current round, however old it is. */
-export const withoutRounds: Mistake = (heard, { logicalclock }) => {
+export const withoutRounds: Mistake = (heard, { round }) => {
   const { notification } = heard
   return [
     notification.state === 'LOOKING'
-      ? { ...heard, notification: { ...notification, electionEpoch: logicalclock } }
+      ? { ...heard, notification: { ...notification, electionEpoch: round } }
       : heard,
   ]
 }

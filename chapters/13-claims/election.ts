@@ -132,5 +132,5 @@ function countsOldRound(configuration: EnsembleConfiguration): boolean {
   const vote = { leader: 3n, ...empty, electionEpoch: 1n }
   const notification = { ...vote, state: 'LOOKING', version: 2, config: null } as const
   stepElection(state, { kind: 'notification', from: 3n, notification }, now)
-  return state.recvset.has(3n)
+  return state.votes.has(3n)
 }

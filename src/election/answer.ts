@@ -8,7 +8,7 @@ export interface ReplyInputs {
   readonly senderState: ServerState
   readonly senderRound: bigint
   readonly myState: ServerState
-  readonly logicalclock: bigint
+  readonly myRound: bigint
 }
 
 /** What a server does with a notification. */
@@ -43,14 +43,14 @@ export function answerTo({
   senderState,
   senderRound,
   myState,
-  logicalclock,
+  myRound,
 }: ReplyInputs): ReplyDecision {
   // An observer has no vote. It only asks who leads.
   if (!fromVoter) return { take: false, reply: 'currentVoteInThisRound' }
 
   const senderLooks = senderState === 'LOOKING'
   if (myState === 'LOOKING')
-    return { take: true, reply: senderLooks && senderRound < logicalclock ? 'proposal' : 'nothing' }
+    return { take: true, reply: senderLooks && senderRound < myRound ? 'proposal' : 'nothing' }
 
   // A server that has a leader stays with it. If it answered other such servers, they would answer
   // each other for ever.

@@ -10,7 +10,7 @@
  * larger sid. The winner should have seen every committed write. Each committed write is on a
  * quorum, so the best server of a quorum has all of them.
  *
- * **Rounds** (`electionEpoch`, the `logicalclock`) keep elections apart. A server that begins an
+ * **Rounds** (a vote's `electionEpoch`) keep elections apart. A server that begins an
  * election goes one round further and votes for itself. If it gets a vote of a later round, it
  * joins that round, forgets all votes, and starts again with a vote for itself. It drops a vote of
  * an earlier round, and tells the sender about its own round. It adopts a better vote of the same
@@ -47,10 +47,13 @@
  * connection. So votes may arrive twice, late or never, and the election can live with all of that.
  *
  * **Differences from Java.**
+ * - Java calls the state's `round` `logicalclock`, as {@link Checker} does. Its `recvset` is our
+ *   `votes`, `outofelection` is `settledVotes`, and `notTimeout` is `resendDelay`.
  * - A server counts its own vote at once, and does not send it to itself.
- * - During the last 200 ms, a vote that would be dropped anyway (it belongs to an older round, or
- *   comes from a server that has lost its data) does not interrupt the wait. In Java it does, and
- *   the election then hangs until another vote arrives.
+ * - During the last 200 ms, a better vote that is dropped (it belongs to an older round, or comes
+ *   from a server that has lost its data) restarts the wait, as a worse vote does. In Java it
+ *   cancels the wait, and the election then hangs until another vote arrives. In rare runs, a
+ *   restart strands a server for `initLimit` while the others serve (`docs/known-bugs.md`, 33).
  * - Replies from servers that have a leader count during those 200 ms too. They may reveal an
  *   ensemble to join, or that a member of the quorum now follows another server.
  * - A server that is LOOKING again no longer counts for the leader that it named before.

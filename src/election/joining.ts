@@ -19,14 +19,14 @@ export function onSettledNotification(
 
   // The sender has just finished this very round, so its vote counts with those of the LOOKING
   // servers.
-  if (vote.electionEpoch === state.logicalclock) {
-    state.recvset.set(from, { ...vote, version: 0 })
-    if (join(state, state.recvset, vote, effects)) return
+  if (vote.electionEpoch === state.round) {
+    state.votes.set(from, { ...vote, version: 0 })
+    if (join(state, state.votes, vote, effects)) return
   }
 
   // An ensemble that is running was elected in rounds that this server knows nothing about.
-  state.outofelection.set(from, vote)
-  join(state, state.outofelection, vote, effects)
+  state.settledVotes.set(from, vote)
+  join(state, state.settledVotes, vote, effects)
 }
 
 function join(
@@ -40,14 +40,14 @@ function join(
   if (!tracker.verifiers.some((verifier) => verifier.containsQuorum(tracker.acks))) return false
 
   // Followers go on naming their leader for a while after it has died.
-  const checker = { myid: state.myid, logicalclock: state.logicalclock, mayLead: mayLead(state) }
+  const checker = { myid: state.myid, logicalclock: state.round, mayLead: mayLead(state) }
   if (!leaderCheck(votes, vote.leader, vote.electionEpoch, checker)) {
     effects.push(notes.leaderCheckFailed(state, vote, tracker))
     return false
   }
 
   // From the same round, this server and the others will begin their next election in step.
-  state.logicalclock = vote.electionEpoch
+  state.round = vote.electionEpoch
   effects.push(notes.ensembleFound(state, vote, tracker))
   decide(state, vote, effects)
   return true

@@ -20,7 +20,7 @@ function answer(
     myState,
     senderState: sender,
     senderRound: round,
-    logicalclock: MY_ROUND,
+    myRound: MY_ROUND,
   })
 }
 

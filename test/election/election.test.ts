@@ -181,7 +181,7 @@ describe('a server that has a leader', () => {
     expect(sent).toEqual([
       { to: S3, state: 'FOLLOWING', leader: S2, zxid: 4n, round: 1n, epoch: 0n },
     ])
-    expect(s1.state.logicalclock).toBe(1n)
+    expect(s1.state.round).toBe(1n)
   })
 
   test('does not answer a server that has a leader too', () => {

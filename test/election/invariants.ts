@@ -34,28 +34,28 @@ export function checkedWorld(options: WorldOptions): ElectionWorld {
 
 function violationInVoting({ before, event, after, joined }: Step): string | null {
   // Within a round, a vote only gets better.
-  const isSameRound = event.kind !== 'lookForLeader' && before.logicalclock === after.logicalclock
+  const isSameRound = event.kind !== 'lookForLeader' && before.round === after.round
   if (isSameRound && supersedes(before.proposal, after.proposal, after.configuration.verifier))
-    return `changed to a worse vote within round ${after.logicalclock}`
+    return `changed to a worse vote within round ${after.round}`
 
   // Rounds only go up, except that a server takes the round of the ensemble that it joins.
-  if (after.logicalclock < before.logicalclock && !joined) return 'went back to an earlier round'
+  if (after.round < before.round && !joined) return 'went back to an earlier round'
   return null
 }
 
 function violationInDeciding({ before, after, joined }: Step): string | null {
-  const { myid, role, currentVote: vote, recvset, outofelection } = after
+  const { myid, role, currentVote: vote, votes, settledVotes } = after
   const { verifier } = after.configuration
   const hasDecided = before.role === 'LOOKING' && role !== 'LOOKING'
   if (!hasDecided || vote === null) return null
 
   // A server that finishes a round has seen a quorum of equal votes.
-  if (!joined && !countVotes(recvset, { ...vote, state: 'LOOKING' }, [verifier]).hasAllQuorums())
+  if (!joined && !countVotes(votes, { ...vote, state: 'LOOKING' }, [verifier]).hasAllQuorums())
     return 'decided without a quorum'
 
   // A server that joins an ensemble has a vote from the leader itself.
-  const isConfirmed = [recvset, outofelection].some(
-    (votes) => votes.get(vote.leader)?.state === 'LEADING',
+  const isConfirmed = [votes, settledVotes].some(
+    (received) => received.get(vote.leader)?.state === 'LEADING',
   )
   if (joined && vote.leader !== myid && !isConfirmed)
     return `follows s${vote.leader}, which has not said that it leads`

@@ -25,7 +25,7 @@ describe('a server that starts late (ZOOKEEPER-1732, 1805, 1818)', () => {
       state: 'FOLLOWING',
       vote: { leader: S2, zxid: 4n, electionEpoch: round, peerEpoch: 3n },
     })
-    expect(s3.state.logicalclock).toBe(round)
+    expect(s3.state.round).toBe(round)
   })
 
   test('adds up the votes of servers that have joined the leader in different elections', () => {
@@ -131,7 +131,7 @@ describe('a server that starts late (ZOOKEEPER-1732, 1805, 1818)', () => {
     s3.receive(S1, { ...FOLLOWING_S2, state: 'OBSERVING' })
     s3.receive(S2, { ...FOLLOWING_S2, state: 'OBSERVING' })
 
-    expect(s3.state.outofelection.size).toBe(0)
+    expect(s3.state.settledVotes.size).toBe(0)
   })
 })
 
