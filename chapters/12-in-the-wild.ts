@@ -8,7 +8,7 @@
 import { about } from './12-in-the-wild/about.ts'
 import { withoutRegistry } from './12-in-the-wild/dubbo.ts'
 import * as explain from './12-in-the-wild/explanations.ts'
-import { becomeActive, RULES } from './12-in-the-wild/hdfs.ts'
+import { becomeActive } from './12-in-the-wild/hdfs.ts'
 import { searches } from './12-in-the-wild/searches.ts'
 import { chapter, story } from './support/story.ts'
 
@@ -23,7 +23,7 @@ const failover = story('Two NameNodes, one log', async (sim, { say, ask, answer,
       const zk = connect()
       const stop = (other: string) => sim.process(other).kill()
       const activate = () => caption(name, { lines: ['has become active'], tone: 'good' })
-      await becomeActive(zk, { name, stop, activate }, RULES)
+      await becomeActive(zk, { name, stop, activate })
       while (zk.state().session !== 'LOST') {
         await zk.sleep(100)
         writers.add(name)

@@ -6,8 +6,8 @@ export const broken: BrokenRules = {
     source: 'chapters/12-in-the-wild/hdfs.ts',
     edits: [
       [
-        'await zk.setData(breadcrumb, me.name, { version: before.stat.version })',
-        'await zk.setData(breadcrumb, me.name)',
+        'await zk.setData(BREADCRUMB, me.name, { version })',
+        'await zk.setData(BREADCRUMB, me.name)',
       ],
     ],
   },
@@ -22,11 +22,8 @@ export const broken: BrokenRules = {
   'renamed-late': {
     source: 'chapters/12-in-the-wild/hbase.ts',
     edits: [
-      ['      if (rules.renames) files.renamed.add(dead)\n', ''],
-      [
-        '      files.split(dead)\n',
-        '      files.split(dead)\n      if (rules.renames) files.renamed.add(dead)\n',
-      ],
+      ['    this.renameLog(dead)\n', ''],
+      ['    this.files.split(dead)\n', '    this.files.split(dead)\n    this.renameLog(dead)\n'],
     ],
   },
 }

@@ -3,20 +3,13 @@
  * splits the log, and reassigns its regions.
  */
 import type { ZooKeeper } from '../../src/client/index.ts'
+import { ascending } from '../../src/kernel/index.ts'
 import { createOwned } from '../../src/recipes/index.ts'
 import type { Simulation } from '../../src/simulator/index.ts'
 import { type Outcome, start } from './programs.ts'
 
-export interface Rules {
-  /**
-   * Whether a dead RegionServer's log is renamed before it is read, which prevents further appends.
-   */
-  readonly renames: boolean
-  /** Whether a new master also recovers the logs of servers that died before it started. */
-  readonly looksBack: boolean
-}
-
-export const RULES: Rules = { renames: true, looksBack: true }
+/** The znode that names the server of our one region. */
+const LOCATION = '/meta-region-server'
 
 /** The underlying file system: each RegionServer's write-ahead log, and the recovered edits. */
 export class FileSystem {
@@ -43,45 +36,59 @@ export function leftBehind(logs: Iterable<string>, there: readonly string[]): st
   return [...logs].filter((server) => !there.includes(server))
 }
 
-/**
- * The master's loop: it recovers each server that has a log but no znode. Every step is idempotent,
- * because an earlier master may have taken it.
- */
-export async function watchOver(
-  zk: ZooKeeper,
-  files: FileSystem,
-  open: (server: string) => void,
-  rules = RULES,
-): Promise<never> {
-  const location = '/meta-region-server'
-  let known: readonly string[] = []
-  for (;;) {
-    const { children, watch } = await zk.getChildren('/rs', { watch: true })
-    const gone = leftBehind(rules.looksBack ? files.logs.keys() : known, children)
-    known = children
-    const [heir] = [...children].sort((a, b) => (a < b ? -1 : 1))
-    for (const dead of gone) {
-      // If no server can take the region, the log stays until one starts.
-      if (heir === undefined) break
-      if (rules.renames) files.renamed.add(dead)
-      files.split(dead)
-      const { data, stat } = await zk.getData(location)
-      if (String(data) === dead) {
-        open(heir)
-        await zk.setData(location, heir, { version: stat.version })
+/** Every step is idempotent, because an earlier master may have taken it. */
+export class Master {
+  private readonly zk: ZooKeeper
+  private readonly files: FileSystem
+  private readonly openRegionOn: (server: string) => void
+
+  constructor(zk: ZooKeeper, files: FileSystem, openRegionOn: (server: string) => void) {
+    this.zk = zk
+    this.files = files
+    this.openRegionOn = openRegionOn
+  }
+
+  async watchOver(): Promise<never> {
+    for (;;) {
+      const { children: alive, watch } = await this.zk.getChildren('/rs', { watch: true })
+      const [heir] = alive.toSorted(ascending)
+      for (const dead of this.deadServers(alive)) {
+        // If no server can take the region, the log stays until one starts.
+        if (heir !== undefined) await this.recover(dead, heir)
       }
-      files.logs.delete(dead)
+      await watch
     }
-    await watch
+  }
+
+  private async recover(dead: string, heir: string): Promise<void> {
+    this.renameLog(dead)
+    this.files.split(dead)
+
+    const { data, stat } = await this.zk.getData(LOCATION)
+    if (String(data) === dead) {
+      this.openRegionOn(heir)
+      await this.zk.setData(LOCATION, heir, { version: stat.version })
+    }
+
+    this.files.logs.delete(dead)
+  }
+
+  protected deadServers(alive: readonly string[]): string[] {
+    return leftBehind(this.files.logs.keys(), alive)
+  }
+
+  /** The server can append nothing to a renamed log. */
+  protected renameLog(server: string): void {
+    this.files.renamed.add(server)
   }
 }
 
 /** rs1 holds the region and freezes. The master m1 recovers the region, and m2 stands by. */
-export async function script(sim: Simulation, rules = RULES): Promise<Outcome> {
+export async function script(sim: Simulation, MasterClass = Master): Promise<Outcome> {
   const files = new FileSystem()
   const admin = await sim.client('admin')
   await admin.create('/rs')
-  await admin.create('/meta-region-server', { data: 'rs1' })
+  await admin.create(LOCATION, { data: 'rs1' })
   for (const name of ['rs1', 'rs2']) {
     files.logs.set(name, [])
     await start(sim, name, (zk) => createOwned(zk, `/rs/${name}`, null))
@@ -91,7 +98,7 @@ export async function script(sim: Simulation, rules = RULES): Promise<Outcome> {
   for (const name of ['m1', 'm2']) {
     await start(sim, name, async (zk) => {
       await createOwned(zk, '/master', name)
-      await watchOver(zk, files, open, rules)
+      await new MasterClass(zk, files, open).watchOver()
     })
   }
 
@@ -105,7 +112,7 @@ export async function script(sim: Simulation, rules = RULES): Promise<Outcome> {
   }
   await sim.sleep(7000)
 
-  const home = String((await admin.getData('/meta-region-server')).data)
+  const home = String((await admin.getData(LOCATION)).data)
   const missing = confirmed.filter((seat) => !regions.get(home)?.includes(seat))
   if (home === 'rs1') return { text: 'NOT MOVED: no master recovers rs1', holds: false }
   if (missing.length > 0) return { text: `CONFIRMED AND LOST: ${missing}`, holds: false }

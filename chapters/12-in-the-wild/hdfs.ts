@@ -7,15 +7,8 @@ import { createOwned } from '../../src/recipes/index.ts'
 import type { Simulation } from '../../src/simulator/index.ts'
 import { type Outcome, start } from './programs.ts'
 
-/** The parts of the protocol that the demo can leave out. */
-export interface Rules {
-  readonly fences: boolean
-  readonly breadcrumb: 'PERSISTENT' | 'EPHEMERAL'
-  /** Whether a NameNode writes the breadcrumb before it becomes active, or after. */
-  readonly leftFirst: boolean
-}
-
-export const RULES: Rules = { fences: true, breadcrumb: 'PERSISTENT', leftFirst: true }
+export const LOCK = '/ActiveStandbyElectorLock'
+export const BREADCRUMB = '/ActiveBreadCrumb'
 
 /** A NameNode's actions outside ZooKeeper. */
 export interface NameNode {
@@ -30,16 +23,26 @@ export interface NameNode {
  * Makes a NameNode active. Source: `ActiveStandbyElector.becomeActive`, `fenceOldActive`,
  * `writeBreadCrumbNode`.
  */
-export async function becomeActive(zk: ZooKeeper, me: NameNode, rules = RULES): Promise<void> {
-  await createOwned(zk, '/ActiveStandbyElectorLock', me.name)
-  const breadcrumb = '/ActiveBreadCrumb'
-  const before = await readOrNull(zk, breadcrumb)
-  const old = String(before?.data ?? '')
-  if (rules.fences && old !== '' && old !== me.name) me.stop(old)
-  if (!rules.leftFirst) me.activate()
-  if (before === null) await zk.create(breadcrumb, { data: me.name, mode: rules.breadcrumb })
-  else await zk.setData(breadcrumb, me.name, { version: before.stat.version })
-  if (rules.leftFirst) me.activate()
+export async function becomeActive(zk: ZooKeeper, me: NameNode): Promise<void> {
+  await createOwned(zk, LOCK, me.name) // waits until the lock is free
+  const version = await stopPrevious(zk, me)
+  await leaveBreadcrumb(zk, me, version)
+  me.activate()
+}
+
+/** Returns the version of the breadcrumb, or null if there is none yet. */
+export async function stopPrevious(zk: ZooKeeper, me: NameNode) {
+  const breadcrumb = await readOrNull(zk, BREADCRUMB)
+  if (breadcrumb === null) return null
+
+  const previous = String(breadcrumb.data)
+  if (previous !== me.name) me.stop(previous)
+  return breadcrumb.stat.version
+}
+
+export async function leaveBreadcrumb(zk: ZooKeeper, me: NameNode, version: number | null) {
+  if (version === null) await zk.create(BREADCRUMB, { data: me.name, mode: 'PERSISTENT' })
+  else await zk.setData(BREADCRUMB, me.name, { version })
 }
 
 async function readOrNull(zk: ZooKeeper, path: string) {
@@ -52,7 +55,7 @@ async function readOrNull(zk: ZooKeeper, path: string) {
 }
 
 /** nn1 is active and freezes. nn2 takes over, and nn3 stands by. Then nn1 wakes up, if it can. */
-export async function script(sim: Simulation, rules = RULES): Promise<Outcome> {
+export async function script(sim: Simulation, takeOver = becomeActive): Promise<Outcome> {
   let active = ''
   let clash = ''
   const stopped = new Set<string>()
@@ -68,9 +71,7 @@ export async function script(sim: Simulation, rules = RULES): Promise<Outcome> {
     }
   }
   const nameNode = (name: string) =>
-    start(sim, name, (zk) =>
-      becomeActive(zk, { name, stop, activate: () => void write(zk, name) }, rules),
-    )
+    start(sim, name, (zk) => takeOver(zk, { name, stop, activate: () => void write(zk, name) }))
 
   await nameNode('nn1')
   sim.process('nn1').pause()

@@ -6,13 +6,6 @@ import { isKeeperError, type ZooKeeper } from '../../src/client/index.ts'
 import type { Simulation } from '../../src/simulator/index.ts'
 import { type Outcome, start } from './programs.ts'
 
-export interface Rules {
-  /** Whether brokers reject commands from a controller of an earlier epoch. */
-  readonly looksAtEpoch: boolean
-}
-
-export const RULES: Rules = { looksAtEpoch: true }
-
 /** The in-sync replicas, in order of preference. */
 const IN_SYNC = ['b1', 'b2', 'b3', 'b4']
 
@@ -23,8 +16,8 @@ export class Broker {
   refused = 0
 
   /** Handles a LeaderAndIsr request. */
-  hear(epoch: number, leader: string, rules: Rules): void {
-    if (rules.looksAtEpoch && epoch < this.epoch) {
+  hear(epoch: number, leader: string): void {
+    if (epoch < this.epoch) {
       this.refused++
       return
     }
@@ -85,16 +78,16 @@ async function control(
 }
 
 /** b1 is the partition's leader and the controller, and dies. The next controller is b2. */
-export async function script(sim: Simulation, rules = RULES): Promise<Outcome> {
+export async function script(sim: Simulation, BrokerClass = Broker): Promise<Outcome> {
   const admin = await sim.client('admin')
   await admin.create('/ids')
   await admin.create('/controller_epoch', { data: '0' })
   await admin.create('/state', { data: 'b1' })
-  const brokers = new Map(IN_SYNC.map((name) => [name, new Broker()]))
+  const brokers = new Map(IN_SYNC.map((name) => [name, new BrokerClass()]))
   for (const name of IN_SYNC) {
     await start(sim, name, async (zk) => {
       await zk.create(`/ids/${name}`, { mode: 'EPHEMERAL' })
-      await control(zk, name, (to, epoch, leader) => brokers.get(to)!.hear(epoch, leader, rules))
+      await control(zk, name, (to, epoch, leader) => brokers.get(to)!.hear(epoch, leader))
     })
   }
   sim.process('b1').kill()

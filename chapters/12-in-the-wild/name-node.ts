@@ -6,15 +6,16 @@
 import fs from 'node:fs'
 import path from 'node:path'
 import { createClient } from '../../src/index.ts'
-import { becomeActive, RULES } from './hdfs.ts'
+import { becomeActive } from './hdfs.ts'
+import { withoutFencing } from './mistakes.ts'
 
 const [servers = '', folder = '', name = '', fences] = process.argv.slice(2)
 const PACE = 50
 
 fs.writeFileSync(path.join(folder, `${name}.pid`), String(process.pid))
 const zk = createClient({ servers, timeout: 2000 })
-const rules = { ...RULES, fences: fences === 'yes' }
-await becomeActive(zk, { name, activate: () => void write(), stop }, rules)
+const takeOver = fences === 'yes' ? becomeActive : withoutFencing
+await takeOver(zk, { name, activate: () => void write(), stop })
 
 async function write(): Promise<void> {
   append('is active')

@@ -7,43 +7,45 @@ import * as dubbo from './dubbo.ts'
 import * as hbase from './hbase.ts'
 import * as hdfs from './hdfs.ts'
 import * as kafka from './kafka.ts'
+import * as mistakes from './mistakes.ts'
 import type { Outcome } from './programs.ts'
 
 /** Twice the session timeout, in ms. */
 const PAUSE = 4000
 
 export const searches = [
-  search('HDFS', 'nn2', hdfs, {
-    'the old one is not stopped': { fences: false },
-    'breadcrumb is ephemeral': { breadcrumb: 'EPHEMERAL' },
-    'breadcrumb comes last': { leftFirst: false },
+  search('HDFS', 'nn2', hdfs.script, {
+    'the old one is not stopped': mistakes.withoutFencing,
+    'breadcrumb is ephemeral': mistakes.withEphemeralBreadcrumb,
+    'breadcrumb comes last': mistakes.withBreadcrumbLast,
   }),
-  search('HBASE', 'm1', hbase, {
-    'log is not renamed': { renames: false },
-    'new master does not look back': { looksBack: false },
+  search('HBASE', 'm1', hbase.script, {
+    'log is not renamed': mistakes.MasterWithoutRenaming,
+    'new master does not look back': mistakes.MasterWithoutLookingBack,
   }),
-  search('KAFKA', 'b2', kafka, { 'brokers ignore the epoch': { looksAtEpoch: false } }),
-  search('DUBBO', 'p1', dubbo, {
-    'znodes are persistent': { mode: 'PERSISTENT' },
-    'no second registration': { again: false },
-    'watch is set once': { watchesOn: false },
+  search('KAFKA', 'b2', kafka.script, { 'brokers ignore the epoch': mistakes.BrokerWithoutEpoch }),
+  search('DUBBO', 'p1', dubbo.script, {
+    'znodes are persistent': { ...dubbo.RULES, mode: 'PERSISTENT' },
+    'no second registration': { ...dubbo.RULES, again: false },
+    'watch is set once': { ...dubbo.RULES, watchesOn: false },
   }),
 ]
 
-function search<Rules>(
+/** @param script plays the correct program, unless it is given a variant */
+function search<Variant>(
   system: string,
   program: string,
-  { RULES, script }: { RULES: Rules; script: (sim: Simulator, rules: Rules) => Promise<Outcome> },
-  mistakes: Record<string, Partial<Rules>>,
+  script: (sim: Simulator, variant?: Variant) => Promise<Outcome>,
+  variants: Record<string, NoInfer<Variant>>,
 ): Story {
   const title = `${system}: ${program} fails at each of its requests`
   return plainStory(title, async ({ seed, table, remark }) => {
-    const right = await eachFault(seed, program, (sim) => script(sim, RULES))
+    const right = await eachFault(seed, program, script)
     table([['request', 'fault', 'in the end'], ...right.map(({ at, text }) => [...at, text])])
 
     const rows = [['', 'wrong', 'for example']]
-    for (const [mistake, change] of Object.entries(mistakes)) {
-      const runs = await eachFault(seed, program, (sim) => script(sim, { ...RULES, ...change }))
+    for (const [mistake, variant] of Object.entries(variants)) {
+      const runs = await eachFault(seed, program, (sim) => script(sim, variant))
       const wrong = runs.filter(({ holds }) => !holds)
       rows.push([mistake, `${wrong.length} of ${runs.length}`, wrong[0]?.text ?? ''])
     }
