@@ -14,8 +14,6 @@ export interface RenderOptions {
   readonly notes: ReadonlySet<string>
   /** Extra headings, keyed by the name of the note that each one precedes. */
   readonly headings?: ReadonlyMap<string, string>
-  /** Paragraphs below those headings. Each is shown once. */
-  readonly remarks?: ReadonlyMap<string, string | undefined>
 }
 
 /** The rendered lines. `ends` holds the number of lines up to and including each event. */
@@ -24,9 +22,12 @@ export interface Rendering {
   readonly ends: readonly number[]
   /** The number of the step in the trace that each event shows. */
   readonly steps: readonly number[]
+  readonly kinds: readonly EventKind[]
   /** The names of the servers, each above its column. */
   readonly titles: string
 }
+
+type EventKind = 'heading' | 'question' | 'paragraph' | 'columns'
 
 /** Columns of the terminal for which everything is laid out. */
 export const WIDTH = 80
@@ -57,6 +58,7 @@ export function renderTrace(
   const page = new Page(titles)
   const ends: number[] = []
   const steps: number[] = []
+  const kinds: EventKind[] = []
   for (const record of scenes.of(records)) {
     if (record.host === SCRIPT_HOST)
       page.paragraph(direction(record, colours, width), (record.event as ScriptEvent).kind)
@@ -65,8 +67,17 @@ export function renderTrace(
     if (page.lines.length === (ends.at(-1) ?? 0)) continue
     ends.push(page.lines.length)
     steps.push(record.seq)
+    kinds.push(kindOf(record))
   }
-  return { lines: page.lines, ends, steps, titles }
+  return { lines: page.lines, ends, steps, kinds, titles }
+}
+
+function kindOf({ host, event }: TraceRecord): EventKind {
+  if (host !== SCRIPT_HOST) return 'columns'
+
+  const scripted = event as ScriptEvent
+  if (scripted.kind === 'aside' && scripted.step?.choices !== undefined) return 'question'
+  return scripted.kind === 'heading' ? 'heading' : 'paragraph'
 }
 
 /**
@@ -113,7 +124,6 @@ class Scenes {
   private omitted = false
   /** The number of `hide` events without their `reveal`. */
   private depth = 0
-  private readonly remarked = new Set<string>()
 
   constructor(renderOptions: RenderOptions) {
     this.renderOptions = renderOptions
@@ -149,17 +159,6 @@ class Scenes {
         event,
         effects: [],
         notes: [note('phase', heading, 'the script')],
-      }
-      const remark = this.renderOptions.remarks?.get(shown[turn]!.name)
-      if (remark !== undefined && !this.remarked.has(remark)) {
-        this.remarked.add(remark)
-        yield {
-          ...record,
-          host: SCRIPT_HOST,
-          event: { kind: 'aside' },
-          effects: [],
-          notes: [note('aside', remark, 'the script')],
-        }
       }
       yield { ...record, notes: shown.slice(turn) }
     }

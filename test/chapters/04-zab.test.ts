@@ -80,10 +80,6 @@ describe('the demo of chapter 04', { timeout: DEMO_TIMEOUT }, () => {
     expect(sale?.match(/REQUEST|SYNC/g)).toEqual(['REQUEST'])
   })
 
-  it('states the rule for TRUNC before the rule for SNAP', async () => {
-    expect((await printed()).replaceAll('\n', ' ')).toMatch(/gets a TRUNC\. Any other log .* SNAP/)
-  })
-
   it.each([
     ['--story 4', /there is no story 4.*\n +1 +A leader dies/],
     ['--story x', /the number of a story/],
