@@ -13,7 +13,7 @@ import {
 import { chapters, exercisesOf, SMALL_ZOOKEEPER } from '../../scripts/book/library.ts'
 import { anchorOfName, isRulesPage, NAMED_LINK } from '../../scripts/book/rules.ts'
 import { unprintedLines } from '../../scripts/book/unprinted.ts'
-import { MUSEUM } from '../../src/simulator/index.ts'
+import { MUSEUM, parseScenario, playScenario, withBug } from '../../src/simulator/index.ts'
 import { root } from '../../tools/root.ts'
 import { nodesOf, sources } from '../../tools/source.ts'
 
@@ -66,10 +66,13 @@ describe.each(pages)('%s', (path) => {
     expect(dead.map(([link]) => link)).toEqual([])
   })
 
-  it('names exhibits that exist', () => {
-    const exhibits = MUSEUM.map(({ name }) => name)
+  it('names scenarios whose bug breaks a guarantee with the seed that a reader gets', () => {
+    for (const [, file = ''] of text.matchAll(/--scenario ([^`]+)/g)) {
+      const scenario = parseScenario(fileAt(file))
+      const exhibit = MUSEUM.find(({ name }) => name === scenario.variant?.name)!
 
-    for (const [, name] of text.matchAll(/--only ([\w-]+)/g)) expect(exhibits).toContain(name)
+      expect(playScenario(scenario, withBug(exhibit)).broken, file).not.toEqual([])
+    }
   })
 
   it('names rules that --broken knows', async () => {

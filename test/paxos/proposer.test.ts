@@ -21,8 +21,8 @@ function waitingForPromises() {
 }
 
 // A ballot that is used twice could carry two different values.
-describe('a proposer never uses a ballot twice (PMS 2.5)', () => {
-  test('it sends a ballot only once the ballot is on disk', () => {
+describe('no ballot is used twice (PMS 2.5)', () => {
+  test('a proposer sends a ballot only once the ballot is on disk', () => {
     const s1 = proposer()
 
     expect(s1.step({ kind: 'propose', value: 'Ada' })).toEqual([
@@ -38,7 +38,7 @@ describe('a proposer never uses a ballot twice (PMS 2.5)', () => {
     ])
   })
 
-  test('it does not take the flush of an earlier ballot for that of the present one', () => {
+  test('a proposer does not take the flush of an earlier ballot for that of the present one', () => {
     const s1 = proposer()
 
     // The disk is so slow that the first attempt times out: 1.1 and 2.1 are both in the log.
@@ -52,7 +52,7 @@ describe('a proposer never uses a ballot twice (PMS 2.5)', () => {
     expect(prepare).toMatchObject({ kind: 'prepare', ballot: ballot('2.1') })
   })
 
-  test('a late refusal does not take it back to a lower ballot', () => {
+  test('a late refusal does not take a proposer back to a lower ballot', () => {
     const s1 = waitingForPromises()
     s1.step(TIMEOUT) // ballot 2.1
 
@@ -63,7 +63,7 @@ describe('a proposer never uses a ballot twice (PMS 2.5)', () => {
     expect(append).toEqual({ kind: 'append', record: { kind: 'tried', ballot: ballot('3.1') } })
   })
 
-  test('after a restart, it goes on above the last ballot in its log', () => {
+  test('after a restart, a proposer goes on above the last ballot in its log', () => {
     const s1 = proposer({ log: [{ kind: 'tried', ballot: ballot('4.1') }] })
 
     const [append] = s1.step({ kind: 'propose', value: 'Ada' })

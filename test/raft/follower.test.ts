@@ -38,6 +38,16 @@ describe('a follower', () => {
     expect(s1.flush()).toEqual([])
   })
 
+  test('does not restart its timer for an old leader', () => {
+    const s1 = new RaftServer({ log: ['2.1'] })
+    s1.wait(0.9 * ELECTION_TIMEOUT)
+
+    s1.appendEntries(2, { term: 1, after: '0.0' })
+    s1.wait(0.2 * ELECTION_TIMEOUT)
+
+    expect(s1.flush()).toContain('s2: RequestVote term 3, last 2.1')
+  })
+
   test('gives no vote in the term of its leader', () => {
     const s1 = new RaftServer()
     s1.appendEntries(2, { term: 1, after: '0.0' })
@@ -59,12 +69,12 @@ describe('a follower', () => {
     const s1 = new RaftServer({ log: ['1.1', '1.2'] })
 
     // Its log is too short, so the leader can step back to the end of that log.
-    const behindGap = { term: 3, after: '3.5', entry: '3.6' } as const
-    expect(s1.appendEntries(2, behindGap)).toEqual(['s2: Rejected term 3, index 2'])
+    const afterGap = { term: 3, after: '3.5', entry: '3.6' } as const
+    expect(s1.appendEntries(2, afterGap)).toEqual(['s2: Rejected term 3, index 2'])
 
     // It has an entry at index 2, but from another term.
-    const behindConflict = { term: 3, after: '2.2', entry: '3.3' } as const
-    expect(s1.appendEntries(2, behindConflict)).toEqual(['s2: Rejected term 3, index 1'])
+    const afterConflict = { term: 3, after: '2.2', entry: '3.3' } as const
+    expect(s1.appendEntries(2, afterConflict)).toEqual(['s2: Rejected term 3, index 1'])
 
     expect(s1.log).toEqual(['1.1', '1.2'])
   })
@@ -78,7 +88,30 @@ describe('a follower', () => {
     expect(s1.flush()).toEqual(['s2: Appended term 1, index 1'])
   })
 
-  test('replaces a conflicting entry, and drops all behind it', () => {
+  test('does not acknowledge an entry that arrives during a sync', () => {
+    const s1 = new RaftServer()
+    s1.appendEntries(2, { term: 1, after: '0.0', entry: '1.1' })
+    s1.beginSync()
+
+    s1.appendEntries(2, { term: 1, after: '1.1', entry: '1.2' })
+
+    expect(s1.endSync()).toEqual(['s2: Appended term 1, index 1'])
+    expect(s1.flush()).toEqual(['s2: Appended term 1, index 2'])
+  })
+
+  test('drops a waiting acknowledgement when a later term begins', () => {
+    const s1 = new RaftServer()
+    s1.appendEntries(2, { term: 1, after: '0.0', entry: '1.1' })
+    s1.beginSync()
+
+    s1.appendEntries(3, { term: 2, after: '0.0', entry: '2.1' })
+
+    // Entry 1.1 is gone, and entry 2.1 is not on disk yet.
+    expect(s1.endSync()).toEqual([])
+    expect(s1.flush()).toEqual(['s3: Appended term 2, index 1'])
+  })
+
+  test('replaces a conflicting entry, and drops all after it', () => {
     const s1 = new RaftServer({ log: ['1.1', '1.2', '1.3'] })
 
     s1.appendEntries(2, { term: 2, after: '1.1', entry: '2.2' })
