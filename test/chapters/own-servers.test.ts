@@ -157,3 +157,36 @@ it.skipIf(!CAN_PAUSE)('09: a frozen holder learns that it has lost the lock', as
 
   expect(await reader.outputOf('B')).toMatch(/the lock is lost\.\n$/)
 })
+
+it('10: a follower of the small ZooKeeper gives up, and then leads', async () => {
+  await using reader = new Reader('10-ensemble')
+  expect(reader.steps).toHaveLength(8)
+
+  await reader.follow(1)
+  await reader.settles()
+  await reader.follow(2)
+  await reader.sees('B', 'Created /seat-1')
+  await reader.outputOf('B')
+
+  await reader.follow(3)
+  await reader.settles()
+  await reader.seesRole(3, 'leader')
+  await reader.follow(4)
+  expect(await reader.outputOf('B')).toContain('Created /seat-2')
+
+  await reader.follow(5)
+  await reader.seesRole(1, 'looking')
+  await reader.follow(6)
+  await reader.seesRole(1, 'leader')
+  await reader.seesRole(2, 'follower')
+  await reader.follow(7)
+  await reader.sees('B', 'Ben')
+
+  await reader.follow(8)
+  await reader.outputOf('A')
+
+  const log = reader.fileAt(/Now open `(.+?)`/.exec(reader.section)![1]!)
+  const quotations = [...reader.section.matchAll(/^\* `(.+?)`/gm)].map(([, text]) => text)
+  expect(quotations).toHaveLength(3)
+  expect(log).toMatch(new RegExp(quotations.join('.*'), 's'))
+})

@@ -11,6 +11,7 @@ import { tempFolder } from '../../tools/temp-folder.ts'
 /** Node's arguments for each program. No shell is behind a terminal, so none can run a `kill`. */
 const PROGRAMS = new Map([
   ['npm start', ['--import', 'tsx', 'src/cli/start.ts']],
+  ['npm run learn', ['--import', 'tsx', 'scripts/learn.ts']],
   ['npx tsx', ['--import', 'tsx']],
   ['npx zk', ['bin/zk.js']],
   ['npx zk-log', ['bin/zk-log.js']],
@@ -108,10 +109,13 @@ export class Reader implements AsyncDisposable {
   }
 
   private argumentsOf(command: string) {
-    const [runner, program, ...words] = command.replaceAll('"', '').split(' ')
+    const [program, entry] = [...PROGRAMS].find(([name]) => command.startsWith(`${name} `))!
+    const words = command.slice(program.length).trim().replaceAll('"', '').split(' ')
     const args = words.filter((word) => word !== '--').map((word) => this.localized(word))
-    if (program === 'start') args.push('--data', this.data, '--port', FIRST_PORT)
-    return [...PROGRAMS.get(`${runner} ${program}`)!, ...args]
+
+    const startsServers = program.startsWith('npm ')
+    if (startsServers) args.push('--data', this.data, '--port', FIRST_PORT)
+    return [...entry, ...args]
   }
 
   /** The test has its own ports and its own folder. */
