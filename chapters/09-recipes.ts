@@ -7,6 +7,7 @@
  */
 import { Lock } from '../src/recipes/index.ts'
 import { about } from './09-recipes/about.ts'
+import { candidates } from './09-recipes/candidates.ts'
 import { contenders } from './09-recipes/contenders.ts'
 import * as explain from './09-recipes/explanations.ts'
 import { createGate } from './09-recipes/gate.ts'
@@ -59,5 +60,15 @@ const printers = story('Two printers, one lock', async (sim, narration) => {
   table(explain.ticketTable(tickets))
 })
 
-const stories = [printers, unfenced, lostAnswer, herd, barrier, queue, others, contenders]
+const stories = [
+  printers,
+  unfenced,
+  lostAnswer,
+  herd,
+  barrier,
+  queue,
+  others,
+  contenders,
+  candidates,
+]
 export default chapter(import.meta.url, stories, about)

@@ -46,6 +46,20 @@ describe('chapter 09', { timeout: DEMO_TIMEOUT }, () => {
     },
   )
 
+  it.each([1, 2])(
+    'elects each printer in turn, and ends with two leaders: seed %i',
+    async (seed) => {
+      const election = (await scenes(`--seed ${seed}`)).at(-1)!
+      const prints = [...election.matchAll(/(p\d) +prints, with token (\w+)/g)]
+      const [newToken, oldToken] = prints.map(([, , token]) => BigInt(token!))
+
+      expect(election.match(/p\d(?= +leads)/g)).toEqual(['p1', 'p2', 'p3'])
+      expect(election.match(/(?<=tickets to )p\d/g)).toEqual(['p1', 'p2', 'p3'])
+      expect(prints.map(([, name]) => name)).toEqual(['p3', 'p2'])
+      expect(oldToken).toBeLessThan(newToken!)
+    },
+  )
+
   it('asks about readers and writers that wait, and some that do not', () => {
     const questions = Array.from({ length: 60 }, (_, seed) => ask(BigInt(seed)))
     expect(questions.every(({ choices, answer }) => choices?.includes(answer))).toBe(true)
