@@ -1,5 +1,8 @@
 /**
  * Dubbo: each provider is an ephemeral znode below its service. Consumers cache and watch the list.
+ *
+ * Real Dubbo also stores consumers, routes and overrides in ZooKeeper. By default, it now registers
+ * whole applications instead of single services, on the same principle.
  */
 import { retryOnConnectionLoss, type ZooKeeper } from '../../src/client/index.ts'
 import { createOwned } from '../../src/recipes/index.ts'

@@ -23,6 +23,9 @@
  * out, because the last touch that reached the leader may already have been old. So a lock needs a
  * fencing token (chapters 06 and 09).
  *
+ * **Clocks.** Deadlines are on the leader's monotonic clock, so only the speed of that clock
+ * matters. It does no harm if the time of day jumps, or differs from one leader to the next.
+ *
  * **Buckets.** Each of 100,000 sessions moves its deadline with every request. If the leader kept
  * them in a sorted queue, it would do nothing else. Because of the rounding, all sessions that
  * expire within one tick are in one bucket. Most touches change nothing, and to find the expired

@@ -11,11 +11,11 @@
  * this change, or anything later, in an answer. So if it has read something and has heard of no
  * change, it would still read the same now at its server. This works because the last step of the
  * pipeline does three things in this order: change the tree, send the events, send the answers
- * (chapter 10). Events and answers use the same connection, which keeps their order.
+ * (chapter 07). Events and answers use the same connection, which keeps their order.
  *
  * **An event reveals that a znode exists, so only clients that may read the znode get it.** This
  * folder knows which clients watch. Whether they may know is checked when the event is sent
- * (chapter 10). The watch is used up in any case.
+ * (`pipeline/final-processor.ts`). The watch is used up in any case.
  *
  * **Watches are local.** They belong to one connection at one server, are not copied to other
  * servers, and are never logged. A write costs only as much as there are clients that watch this
