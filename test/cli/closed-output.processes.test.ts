@@ -27,6 +27,23 @@ it.each([
   expect(code).toBe(0)
 })
 
+const snapshot = path.join(root, 'test/storage/golden/snapshot.16')
+const damaged = path.join(data, 'snapshot.9')
+fs.writeFileSync(damaged, fs.readFileSync(snapshot).subarray(0, 300))
+
+it.each([
+  ['print', 0, [snapshot]],
+  ['compare', 1, [snapshot, path.join(root, 'test/storage/golden/snapshot.0')]],
+  ['check', 1, [snapshot, snapshot, damaged]],
+])('zk-snapshot %s exits with %i also without a reader', async (command, expected, files) => {
+  const child = spawn(process.execPath, ['bin/zk-snapshot.js', command, ...files], { cwd: root })
+  child.stdout.destroy()
+
+  const [errors, [code]] = await Promise.all([text(child.stderr), once(child, 'exit')])
+
+  expect({ errors, code }).toEqual({ errors: '', code: expected })
+})
+
 it.skipIf(process.platform === 'win32').each(['zk', 'zk-log', 'zk-snapshot'])(
   '%s fails if only a part of its output fits into the file',
   (name) => {
