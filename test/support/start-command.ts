@@ -12,11 +12,10 @@ export class StartCommand {
   code: number | null = null
 
   constructor(args: readonly string[], env: NodeJS.ProcessEnv = process.env) {
-    this.child = spawn(
-      process.execPath,
-      ['--import', 'tsx', path.join(root, 'src/cli/start.ts'), ...args],
-      { cwd: root, env },
-    )
+    this.child = spawn(process.execPath, [path.join(root, 'scripts/start.js'), ...args], {
+      cwd: root,
+      env,
+    })
     const collect = (text: Buffer) => {
       this.output += text.toString()
     }
