@@ -38,7 +38,7 @@ const QUICK = {
 const FULL_RECOVERY = { rounds: 3, znodes: 300_000, loadTime: 20_000 }
 const QUICK_RECOVERY = { rounds: 1, znodes: 30_000, loadTime: 1000 }
 const NAMES = [...Object.keys(WORKLOADS), ...Object.keys(RECOVERIES)]
-/** Each join needs a warm-up of its own, so the joins are measured only on request. */
+/** The other rows each need a warm-up of their own, so they are measured only on request. */
 const USUAL_NAMES = [...Object.keys(WORKLOADS), 'restart']
 
 const Options = z.object({

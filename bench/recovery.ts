@@ -5,7 +5,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Ensemble, until } from '../tools/servers.ts'
-import { type Measurement, start, usageOf } from './measure.ts'
+import { type Measurement, start, underLoad, usageOf } from './measure.ts'
 import { fill } from './strain/fill.ts'
 import { steadyWrites, WORKLOADS, type Workload } from './workloads.ts'
 
@@ -41,6 +41,14 @@ export const RECOVERIES: Readonly<Record<string, Recovery>> = {
     measure: (ensemble, plan) => joinUnder(FULL_LOAD, ensemble, plan),
   },
   restart: { title: 'restart after kill -9 under load', servers: 1, measure: restart },
+  // The price of a short restart: the server writes one snapshot after another.
+  'set-large': {
+    title: 'set, beside snapshots',
+    servers: 1,
+    warmsUp: FULL_LOAD,
+    measure: ({ servers }, { loadTime }) =>
+      underLoad(servers, servers, FULL_LOAD, { warming: 0, counted: loadTime / 4 }),
+  },
 }
 
 /** From the start of a follower with an empty folder until it serves. */
