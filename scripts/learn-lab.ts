@@ -19,7 +19,7 @@ export async function openLab(folder: string, stage: number, run: RunName): Prom
   const server = await serve(pages, { port: 8090, home: 'lab/' })
   const query = new URLSearchParams({ play: OWN_PLAY, seed: String(run.seed), variant: run.check })
   console.log(`\nThe lab is open: ${server.address}?${query}`)
-  console.log('After a change to your program, reload the page. Ctrl-C closes the lab.')
+  console.log('After a change to the program, reload the page. Ctrl-C closes the lab.')
   const close = () => {
     rmSync(built, { recursive: true, force: true })
     process.exit(0)

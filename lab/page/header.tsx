@@ -119,6 +119,6 @@ function SceneMenu({ play, onChange }: { play: string; onChange: (play: string) 
 
 function unlistedTitleOf(play: string): string {
   if (play === STORY_FILE.play) return STORY_FILE.title
-  if (play === OWN_PLAY) return 'Your own program'
+  if (play === OWN_PLAY) return 'Build your own ZooKeeper'
   return /^\d\d$/.test(play) ? `Chapter ${play}: the full run` : `Museum: ${play}`
 }

@@ -15,7 +15,7 @@ export function OwnRun({ lab, branch }: { readonly lab: Lab; readonly branch: Br
   }
 
   return (
-    <section class="own-run" aria-label="Your program">
+    <section class="own-run" aria-label="The graded program">
       <select
         aria-label="Check"
         value={scene.variant}
@@ -32,7 +32,7 @@ export function OwnRun({ lab, branch }: { readonly lab: Lab; readonly branch: Br
         ))}
       </select>
       <p>
-        Your program of stage {own.stage} <b>{violation ? 'fails' : 'passes'}</b> this run.{' '}
+        The program of stage {own.stage} <b>{violation ? 'fails' : 'passes'}</b> this run.{' '}
         {violation && (
           <button type="button" onClick={() => showFailure(violation.at)}>
             Go to the failure

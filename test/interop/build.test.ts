@@ -8,6 +8,7 @@ import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { referenceOf } from '../../exercises/build/commands/stages.ts'
 import { type ClusterOptions, prepareCluster } from '../../exercises/build/commands/start.ts'
+import { readJournal } from '../../exercises/build/runtime/journal.ts'
 import type { LocalCluster, Member } from '../../src/cli/ensemble.ts'
 import { isServing, observe } from '../../src/cli/observe.ts'
 import { java, python } from '../../tools/oracle.ts'
@@ -82,6 +83,21 @@ describeWith(['the package python3-kazoo'], 'the small ZooKeeper', () => {
       'ben gets it at once: False',
       'ben gets it after the release: True',
     ])
+  })
+
+  it('gives each connection its own xid, on every server and after a restart', async () => {
+    const cluster = await prepare({ stage: 7 })
+    for (const life of [1, 2]) {
+      cluster.startAll()
+      await leaderOf(cluster)
+      for (const member of cluster.members) await kazoo('fill', member, `/${life}-${member.sid}`)
+      for (const member of cluster.members) await kill(cluster, member)
+    }
+
+    const { log } = readJournal(readFileSync(join(cluster.members[2]!.folder, 'data/journal')))
+    const xids = log.filter(({ kind }) => kind === 'createSession').map(({ xid }) => xid)
+    expect(xids.length).toBeGreaterThanOrEqual(6)
+    expect(new Set(xids).size).toBe(xids.length)
   })
 })
 

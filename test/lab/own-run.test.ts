@@ -31,7 +31,7 @@ it('opens before the failure, shows the output as text, and shows the repair aft
   await page.goto(
     `${server.address}?play=build&variant=a+winner+with+an+outdated+log+does+not+lead`,
   )
-  const verdict = page.getByRole('region', { name: 'Your program' })
+  const verdict = page.getByRole('region', { name: 'The graded program' })
   await verdict.getByText('fails', { exact: true }).waitFor()
   expect(await page.getByRole('alert').count()).toBe(0)
 
