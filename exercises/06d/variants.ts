@@ -131,6 +131,28 @@ export const wrong: readonly WrongSolution[] = [
     caughtBy: 'a server may be behind',
     edits: [[SYNC, '']],
   },
+  {
+    name: 'gives-up-after-five-conflicts',
+    tempts:
+      'An endless loop looks dangerous. But each conflict means that another seller has sold.',
+    caughtBy: 'many sellers may compete',
+    edits: [['for (;;) {', 'for (let tries = 0; ; tries++) {\nif (tries === 5) return false']],
+  },
+  {
+    name: 'keeps-a-hundred-orders',
+    tempts: 'A znode must not grow for ever. But an order can come again at any time.',
+    caughtBy: 'a seller may lose many races, and orders may come again after many sales',
+    bodies: { sell: listing('[...orders, order].slice(-100)') },
+  },
+  {
+    name: 'gives-up-after-five-losses',
+    tempts: 'Five attempts seem plenty. But the order is still in doubt after the fifth.',
+    caughtBy: 'many requests or replies in a row may be lost',
+    edits: [
+      ['retryOnConnectionLoss,', 'retry,'],
+      ['retryOnConnectionLoss(zk, attempt)', 'retry(zk, attempt, { idempotent: true })'],
+    ],
+  },
 ]
 
 export const right: readonly RightSolution[] = [

@@ -163,6 +163,40 @@ export const wrong: readonly WrongSolution[] = [
     caughtBy: 'the session may expire',
     bodies: changed(LOOPS, 'if (children.length === 0) show(new Map())', ''),
   },
+  {
+    name: 'removes-one-member-at-a-time',
+    tempts: 'Each event stands for one change. But one reconnection can stand for many.',
+    caughtBy: 'a large group may change a lot while the board is disconnected',
+    bodies: changed(
+      RECURSIVE,
+      'for (const name of new Set([...board.keys(), ...children]))',
+      `board.delete([...board.keys()].find((name) => !children.includes(name)) ?? '')
+  for (const name of children)`,
+    ),
+  },
+  {
+    name: 'one-more-loop-for-each-reconnection',
+    tempts: 'The watches seem to go with the connection. But the client sets them again by itself.',
+    caughtBy: 'a change stays cheap after many changes and reconnections',
+    bodies: changed(
+      LOOPS,
+      'const follow =',
+      `void (async () => {
+  for await (const { session } of zk.states())
+    if (session === 'CONNECTED') for (const name of followed) void follow(name)
+})()
+const follow =`,
+    ),
+  },
+  {
+    name: 'gives-up-after-five-losses',
+    tempts: 'Five attempts seem plenty. But a session can outlive many more connections.',
+    caughtBy: 'many requests or replies in a row may be lost',
+    edits: [
+      ['retryOnConnectionLoss,', 'retry,'],
+      ['retryOnConnectionLoss(zk, read)', 'retry(zk, read, { idempotent: true })'],
+    ],
+  },
 ]
 
 export const right: readonly RightSolution[] = [

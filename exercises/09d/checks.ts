@@ -1,12 +1,16 @@
 import type { ZooKeeper } from '../../src/client/index.ts'
 import type { Simulator } from '../../src/simulator/script/simulator.ts'
-import type { Connect, SearchOptions, SimulatedClientOptions } from '../../src/testing.ts'
+import type { Connect, SimulatedClientOptions } from '../../src/testing.ts'
 import { show } from '../support/check.ts'
 import {
   allFinish,
   checkUnderFaults,
+  LONG_BACKOFF,
+  lossesInARow,
+  numbersFrom,
   ONE_RUN,
   observe,
+  type Searches,
   Violation,
 } from '../support/check-programs.ts'
 import type { Checks } from '../support/exercise.ts'
@@ -95,6 +99,19 @@ export const checks: Checks = {
     { servers: 3, faults: ['leader-crash', 'disconnect-in-flight'], runs: 26 },
     ['p1 and p2 ask for the lock one after the other'],
   ),
+  'a lock may have a long history, and many clients may die in line': check(
+    manyDeadWaiters,
+    ONE_RUN,
+    [
+      'the lock has had 995 holders; now p1 holds it, while p2 to p14 wait',
+      'p13 crashes, then p12, and so on down to p2; p14 loses a request on the way',
+    ],
+  ),
+  'many requests or replies in a row may be lost': check(
+    (run) => threeClients(run, LONG_BACKOFF),
+    lossesInARow('p2', 10),
+    THREE,
+  ),
 }
 
 async function longLine(run: Run): Promise<void> {
@@ -125,13 +142,13 @@ async function twoClients(run: Run, firstHold = HOLD.short): Promise<void> {
 }
 
 /** p1 asks again in the same session, so what its first call has left must not mislead it. */
-async function threeClients(run: Run): Promise<void> {
+async function threeClients(run: Run, backoff = 0): Promise<void> {
   await run.startLine([
     ['p1', [HOLD.short, HOLD.short]],
     ['p2', [HOLD.short]],
     ['p3', [HOLD.short]],
   ])
-  await run.verify()
+  await run.verify(backoff)
 }
 
 /** p3 is woken up while p1 still holds the lock, and has p4 behind it. */
@@ -145,9 +162,23 @@ async function deadWaiter(run: Run): Promise<void> {
   ])
   await sim.sleep(GAP)
   run.kill('p2')
+  run.loseNextRequest('p3')
+  await run.verify()
+}
 
-  const before = run.requests
-  void sim.until(() => run.requests > before).then(() => sim.process('p3').disconnect())
+/** The numbers in line gain a digit, and p14 is woken up twelve times before its turn. */
+async function manyDeadWaiters(run: Run): Promise<void> {
+  const { sim } = run
+  const names = numbersFrom(1, 14).map((number) => `p${number}`)
+  await run.useUpNumbers(995)
+  await run.startLine(names.map((name, i) => [name, [i === 0 ? 20_000 : HOLD.short]]))
+  await sim.sleep(GAP)
+
+  run.loseNextRequest('p14')
+  for (const name of names.slice(1, -1).reverse()) {
+    run.kill(name)
+    await sim.sleep(1400)
+  }
   await run.verify()
 }
 
@@ -186,7 +217,7 @@ async function slowCommit(run: Run): Promise<void> {
 
 function check(
   script: (run: Run) => Promise<void>,
-  options: SearchOptions,
+  searches: Searches,
   story: readonly string[],
 ): Checks[string] {
   const play = async (sim: Simulator) => {
@@ -194,7 +225,7 @@ function check(
     await admin.create(PARENT)
     await script(new Run(sim, admin))
   }
-  return checkUnderFaults(play, options, { expected: TURN.expected, story })
+  return checkUnderFaults(play, searches, { expected: TURN.expected, story })
 }
 
 /** ZooKeeper promises no order of children, but our server happens to list the oldest first. */
@@ -249,6 +280,19 @@ class Run {
     await sim.sleep(GAP * (clients.length + 1))
   }
 
+  /** Advances the parent's sequence number, as that many earlier holders would. */
+  async useUpNumbers(count: number): Promise<void> {
+    const history = this.admin.transaction()
+    for (let i = 0; i < count; i++) history.create(`${PARENT}/earlier`).delete(`${PARENT}/earlier`)
+    await history.commit()
+  }
+
+  /** Breaks a client's connection at the next request. The other clients must be waiting. */
+  loseNextRequest(name: string): void {
+    const { sim, requests } = this
+    void sim.until(() => this.requests > requests).then(() => sim.process(name).disconnect())
+  }
+
   /** Kills a client for good. */
   kill(name: string): void {
     this.sim.process(name).kill()
@@ -257,8 +301,8 @@ class Run {
   }
 
   /** Waits for all clients, and then for one more, which a forgotten znode would block. */
-  async verify(): Promise<void> {
-    await this.expectAllToFinish()
+  async verify(backoff = 0): Promise<void> {
+    await this.expectAllToFinish(backoff)
 
     const zk = this.observed('latecomer', this.admin)
     this.programs.set('latecomer', this.hold('latecomer', zk, 1))
@@ -332,8 +376,8 @@ class Run {
     return this.sim.currentLeader?.peer.database.sessions.has(zk.state().sessionId) ?? false
   }
 
-  private async expectAllToFinish(): Promise<void> {
-    if (await allFinish(this.sim, [...this.programs.values()])) return
+  private async expectAllToFinish(backoff = 0): Promise<void> {
+    if (await allFinish(this.sim, [...this.programs.values()], backoff)) return
 
     const seen = [...this.lastRequests].map(([name, text]) => `${name} hangs after ${text}`)
     const { children } = await this.admin.getChildren(PARENT)

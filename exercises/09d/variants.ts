@@ -5,6 +5,7 @@ const NO_FAULTS = 'without faults, the clients take turns, and a release wakes o
 const LOST_REQUEST = 'a request may be lost or late'
 const LOST_REPLY = 'a reply may be lost'
 const DEAD_WAITER = 'a client may die in line, and the others keep their places'
+const LONG_HISTORY = 'a lock may have a long history, and many clients may die in line'
 
 const UNLOCK = 'retryOnConnectionLoss(zk, () => leave(zk, mine.path))'
 const WAIT = 'if (stat !== null) await watch\n    else unwatch()'
@@ -114,6 +115,27 @@ for (;;) {
     tempts: 'A client sees its own writes. But its new server may not have applied this one yet.',
     caughtBy: 'a client may be back before its write is committed',
     edits: [['await zk.sync(parent)', 'await zk.connected()']],
+  },
+  {
+    name: 'unlocks-at-most-five-times',
+    tempts: 'After five losses, the session seems to be over. But each reconnection renews it.',
+    caughtBy: 'many requests or replies in a row may be lost',
+    edits: [
+      ['retryOnConnectionLoss,', 'retry, retryOnConnectionLoss,'],
+      [UNLOCK, 'retry(zk, () => leave(zk, mine.path), { idempotent: true }).catch(() => {})'],
+    ],
+  },
+  {
+    name: 'compares-three-digits',
+    tempts: 'No line has a thousand clients. But the numbers count all earlier holders too.',
+    caughtBy: LONG_HISTORY,
+    edits: [['slice(-10)', 'slice(-3)']],
+  },
+  {
+    name: 'looks-at-most-ten-times',
+    tempts: 'A client is usually woken up once. But each death directly ahead wakes it again.',
+    caughtBy: LONG_HISTORY,
+    edits: [['for (;;) {', 'for (let looks = 0; looks < 10; looks++) {']],
   },
 ]
 

@@ -11,6 +11,29 @@ import { clearPrints } from './prints.ts'
 /** A single run, in which only the script causes faults. */
 export const ONE_RUN = { repeat: 'seed 1' }
 
+/** More than the ten attempts after which a program typically gives up. */
+const LOSSES_IN_A_ROW = 12
+
+/**
+ * Runs in which a program loses many requests or replies in a row, because the search combines at
+ * most three faults. The losses begin at each of the program's first `requests` requests.
+ */
+export function lossesInARow(program: string, requests: number): SearchOptions[] {
+  return ['lost-request', 'lost-reply'].flatMap((fault) =>
+    numbersFrom(1, requests).map((first) => {
+      const faults = numbersFrom(first, LOSSES_IN_A_ROW).map((at) => `${program}#${at} ${fault}`)
+      return { repeat: ['seed 1', ...faults].join(', '), timeLimit: 1_000_000 }
+    }),
+  )
+}
+
+export function numbersFrom(first: number, count: number): number[] {
+  return Array.from({ length: count }, (_, i) => first + i)
+}
+
+/** One search, or several that run one after the other. */
+export type Searches = SearchOptions | SearchOptions[]
+
 /** One guarantee of an exercise, and what to consider if a program breaks it. */
 export interface Guarantee {
   readonly expected: string
@@ -37,8 +60,8 @@ interface Description {
 
 /** Runs a script with each of the faults. The default is one server, which is quicker. */
 export function checkUnderFaults(
-  script: (sim: Simulator) => Promise<void>,
-  options: SearchOptions,
+  script: (sim: Simulator, onProgress: () => void) => Promise<void>,
+  searches: Searches,
   description: Description,
 ): Checks[string] {
   return async (onProgress) => {
@@ -46,12 +69,14 @@ export function checkUnderFaults(
       onProgress()
       clearPrints()
       // Some guarantees are about sessions and watches, which the public interface does not show.
-      return script(sim as Simulator)
+      return script(sim as Simulator, onProgress)
     }
 
-    await withEachFault(play, { servers: 1, runs: 40, ...options }).catch((failure) =>
-      explain(failure, description),
-    )
+    for (const options of [searches].flat()) {
+      await withEachFault(play, { servers: 1, runs: 40, ...options }).catch((failure) =>
+        explain(failure, description),
+      )
+    }
   }
 }
 
@@ -59,7 +84,7 @@ export function checkUnderFaults(
 const ADVICE: Readonly<Record<string, string>> = {
   CONNECTIONLOSS:
     'A session outlives its connections, and the client never repeats a request by itself. ' +
-    'Use retryOnConnectionLoss, for reads too.',
+    'Use retryOnConnectionLoss, for reads too: it has no limit on the attempts.',
   NODEEXISTS:
     'An earlier attempt may have succeeded, although the program never saw its reply. ' +
     'Expect this error, and consider which session has created the znode.',
@@ -76,7 +101,7 @@ function explain(failure: SearchFailure, { expected, story }: Description): neve
   const { cause, faults, excerpt } = failure
   if (!(cause instanceof Error)) throw cause ?? failure
 
-  const injected = faults.map((fault) =>
+  const injected = withCounts(faults).map((fault) =>
     fault.replace('(it has no { restart: true })', 'and never returned'),
   )
   if (injected.length === 0)
@@ -102,6 +127,14 @@ function explain(failure: SearchFailure, { expected, story }: Description): neve
   // Without a fault, the line of the error says more than the requests do.
   if (faults.length === 0) throw cause
   throw new WrongAnswer(expected, `it threw ${cause.message}${placeOf(cause)}`, { given })
+}
+
+/** Each sentence once, with the number of its repetitions. */
+function withCounts(sentences: readonly string[]): string[] {
+  return [...new Set(sentences)].map((sentence) => {
+    const count = sentences.filter((other) => other === sentence).length
+    return count === 1 ? sentence : `${sentence} (${count} times)`
+  })
 }
 
 const READS = [
@@ -158,12 +191,22 @@ export function observe(
   return zk
 }
 
-/** False if a program still runs long after the last fault: at least 10 simulated seconds. */
-export function allFinish(
+/** In simulated ms. It suffices for a pause of 100 ms that doubles after each loss in a row. */
+export const LONG_BACKOFF = 500_000
+
+/**
+ * False if a program still runs long after the last fault: at least 10 simulated seconds.
+ *
+ * @param backoff further time, in simulated ms, for a program that pauses between its attempts
+ */
+export async function allFinish(
   sim: Simulation,
   programs: readonly Promise<unknown>[],
+  backoff = 0,
 ): Promise<boolean> {
   const finished = Promise.all(programs).then(() => true)
+  if (backoff > 0) await Promise.race([finished, sim.sleep(backoff)])
+
   const overdue = sim.recovered().then(() => sim.recovered())
   return Promise.race([finished, overdue.then(() => false)])
 }
