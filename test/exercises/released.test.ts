@@ -36,8 +36,9 @@ for (const version of VERSIONS) {
         /source: '(.+)'/.exec(fileAt(version, `${entry.folder}/exercise.ts`)) ?? []
       const saved = variantOf(fileAt(version, source), source, { name: id }, fromWorkspace)
       const updated = upToDate(saved, entry)
-      const isCarriedOver = updated !== saved
-      expect(isCarriedOver, `Keep the names that learners' files have for ${entry.cut}`).toBe(true)
+      // A program to repair is never carried over, so it must pass as it was saved.
+      const isUsable = updated !== saved || entry.draft !== undefined
+      expect(isUsable, `Keep the names that learners' files have for ${entry.cut}`).toBe(true)
       if (passed.has(updated)) return
 
       // The compiler comes first, because it says which name is missing.
