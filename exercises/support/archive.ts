@@ -5,7 +5,9 @@ import { crc32 } from 'node:zlib'
 import { type UnzipFileInfo, unzipSync } from 'fflate'
 import { decodeText } from '../../src/node/config/text-file.ts'
 
-/** For the file, and for what is unpacked from it. The book has the same limit. */
+/** For the file. A clone may come with its Git history and its packages. */
+const MAX_PACKED_MEGABYTES = 500
+/** For what is unpacked. The book has the same limit. */
 const MAX_MEGABYTES = 20
 export const MAX_ARCHIVE_BYTES = MAX_MEGABYTES * 2 ** 20
 const MAX_ENTRIES = 5000
@@ -20,12 +22,15 @@ const DAMAGED = 'damaged, cut off or encrypted: ask for it again'
 /** The archive is refused. The message says why. */
 export class ArchiveError extends Error {}
 
+/** Gets the paths of all entries, with forward slashes, and returns the test for a wanted one. */
+type Selection = (paths: readonly string[]) => (path: string) => boolean
+
 /** Writes only plain files, and only below `folder`. Throws `ArchiveError`. */
-export function unpack(archive: string, folder: string): void {
-  if (statSync(archive).size > MAX_ARCHIVE_BYTES) {
-    throw new ArchiveError(`larger than ${MAX_MEGABYTES} MB`)
+export function unpack(archive: string, folder: string, select: Selection): void {
+  if (statSync(archive).size > MAX_PACKED_MEGABYTES * 2 ** 20) {
+    throw new ArchiveError(`larger than ${MAX_PACKED_MEGABYTES} MB`)
   }
-  const files = filesIn(readFileSync(archive))
+  const files = filesIn(readFileSync(archive), select)
 
   mkdirSync(folder, { recursive: true })
   for (const [name, bytes] of files) {
@@ -46,11 +51,15 @@ function segmentsOf(name: string): string[] {
     .map((segment) => segment.replaceAll(/[:\p{Cc}]/gu, '_'))
 }
 
-function filesIn(zip: Buffer): [name: string, bytes: Uint8Array][] {
+function pathOf({ name }: UnzipFileInfo): string {
+  return segmentsOf(name).join('/')
+}
+
+function filesIn(zip: Buffer, select: Selection): [name: string, bytes: Uint8Array][] {
   try {
-    // Some tools write names in UTF-8 without saying so.
-    const options = { filter: withinLimits(), filenameDecoder: decodeText }
-    const files = Object.entries(unzipSync(zip, options))
+    const isWanted = select(pathsIn(zip))
+    const isWithinLimits = withinLimits()
+    const files = extract(zip, (entry) => isWanted(pathOf(entry)) && isWithinLimits(entry))
 
     // fflate ignores checksums, and a damaged solution would lose its points without a remark.
     const checksums = checksumsIn(zip)
@@ -59,6 +68,20 @@ function filesIn(zip: Buffer): [name: string, bytes: Uint8Array][] {
   } catch (error) {
     throw error instanceof ArchiveError ? error : new ArchiveError(DAMAGED)
   }
+}
+
+function pathsIn(zip: Buffer): string[] {
+  const paths: string[] = []
+  extract(zip, (entry) => {
+    paths.push(pathOf(entry))
+    return false
+  })
+  return paths
+}
+
+function extract(zip: Buffer, filter: (entry: UnzipFileInfo) => boolean) {
+  // Some tools write names in UTF-8 without saying so.
+  return Object.entries(unzipSync(zip, { filter, filenameDecoder: decodeText }))
 }
 
 /** Returns a filter that sees each entry before it is unpacked, and throws at a limit. */

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import type { Scratch } from '../../tools/scratch.ts'
 import { type Entry, urlOf } from './catalogue.ts'
 import type { Checks } from './exercise.ts'
-import { objectionsTo } from './guard.ts'
+import { objectionsTo, usesForbiddenRecipe } from './guard.ts'
 import { bestFirst, type CheckGrade, type Grade, gradeOf } from './points.ts'
 import type { Result, Runner } from './runner.ts'
 import { typeErrors } from './types.ts'
@@ -46,17 +46,16 @@ async function gradeText(
   // A check that has to be stopped ends its worker. A new worker goes on with the next check.
   const results: Result[] = []
   const loadErrors: string[] = []
-  let hasWorkLeft = true
+  let hasWorkLeft = !usesForbiddenRecipe(text, entry)
   while (hasWorkLeft) {
     const verdict = await runner.run(entry, file, { skip: results.length })
     results.push(...verdict.results)
-    if (verdict.broken !== null) loadErrors.push(verdict.broken.message)
+    if (verdict.broken !== null) loadErrors.push(`it cannot be loaded: ${verdict.broken.message}`)
     hasWorkLeft = verdict.results.length > 0 && results.length < names.length
   }
 
   const checks = names.map((name, i) => checkGradeOf(name, results[i]))
-  const isPassed = checks.every(({ status }) => status === 'passed')
-  const errors = isPassed ? typeErrors(fileURLToPath(file)) : []
+  const errors = results.length > 0 ? typeErrors(fileURLToPath(file)) : []
   const objections = [...objectionsTo(text, entry), ...errors]
   const faults = objections.map(({ line, message }) => `line ${line}: ${message}`)
   return gradeOf(entry, checks, [...faults, ...loadErrors])

@@ -37,9 +37,12 @@ export function objectionsTo(text: string, entry: Guarded): Objection[] {
     if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) {
       return faultOfImport(node.moduleSpecifier, entry)
     }
+    if (isDynamicImport(node)) {
+      return faultOfImport(node.arguments[0], entry) === NO_RECIPES ? NO_RECIPES : null
+    }
     // This recipe is part of the client.
     if (forbidsRecipes && ts.isIdentifier(node) && node.text === 'createProtected') {
-      const isImported = ts.isImportSpecifier(node.parent)
+      const isImported = ts.isImportSpecifier(node.parent) || ts.isBindingElement(node.parent)
       if (isImported || ts.isPropertyAccessExpression(node.parent)) return NO_RECIPES
     }
     const isPrototype = ts.isPropertyAccessExpression(node) && node.name.text === 'prototype'
@@ -53,7 +56,14 @@ export function objectionsTo(text: string, entry: Guarded): Objection[] {
   return objections
 }
 
-/** The same for a file of a stage. Types are not graded there, and the bundler judges imports. */
+/** True if the library does the exercise's work. A type or a forgotten import does none. */
+export function usesForbiddenRecipe(text: string, entry: Guarded): boolean {
+  // The compiler drops the imports that no code uses.
+  const code = ts.transpile(text, { target: ts.ScriptTarget.ES2023 })
+  return objectionsTo(code, entry).some(({ message }) => message === NO_RECIPES)
+}
+
+/** The objections to a stage's file. Types are not graded there, and the bundler judges imports. */
 export function objectionsToStageFile(text: string): Objection[] {
   return objectionsIn(text, OUTSIDE, () => null)
 }
@@ -68,8 +78,8 @@ function objectionsIn(text: string, globals: readonly string[], judge: Judge): O
   collect(tree)
 
   const faultOf: Judge = (node) => {
-    if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) {
-      return 'import() is not allowed here: import at the top of the file'
+    if (isDynamicImport(node)) {
+      return judge(node) ?? 'import() is not allowed here: import at the top of the file'
     }
     if (ts.isIdentifier(node) && globals.includes(node.text) && isGlobal(node, nodes)) {
       return `${node.text} is not allowed here: this code may use only what it is given`
@@ -82,6 +92,10 @@ function objectionsIn(text: string, globals: readonly string[], judge: Judge): O
     if (message === null) return []
     return { line: tree.getLineAndCharacterOfPosition(node.getStart(tree)).line + 1, message }
   })
+}
+
+function isDynamicImport(node: ts.Node): node is ts.CallExpression {
+  return ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword
 }
 
 function faultOfImport(

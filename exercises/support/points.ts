@@ -42,6 +42,11 @@ export function missingGrade({ id, title }: Pick<Grade, 'id' | 'title'>, promise
   return { id, title, status: 'missing', kept: 0, promises, faults: [], checks: [] }
 }
 
+/** The faults outside the checks. */
+export function objectionsOf({ faults, checks }: Grade): string[] {
+  return faults.filter((fault) => !checks.some(({ name }) => name === fault))
+}
+
 export function passedOf(grades: readonly Grade[]): number {
   return grades.filter(({ status }) => status === 'passed').length
 }

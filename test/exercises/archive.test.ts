@@ -1,5 +1,5 @@
 /** The ZIP files and the patterns that `learn grade` is given. */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { strToU8, zipSync } from 'fflate'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
@@ -22,9 +22,10 @@ function zipOf(names: readonly string[]): Buffer {
   return Buffer.from(zipSync(Object.fromEntries(files), { level: 0 }))
 }
 
-function unpackBytes(zip: Uint8Array): void {
+function unpackBytes(zip: Uint8Array, size = zip.length): void {
   writeFileSync(join(folder, 'my.zip'), zip)
-  unpack(join(folder, 'my.zip'), join(folder, 'a/b'))
+  truncateSync(join(folder, 'my.zip'), size)
+  unpack(join(folder, 'my.zip'), join(folder, 'a/b'), () => () => true)
 }
 
 describe('unpacking', () => {
@@ -68,7 +69,7 @@ describe('unpacking', () => {
     const originalSizeAt = claimsMuch.indexOf('PK\x01\x02') + 24
     claimsMuch.writeUInt32LE(20 * MEGABYTE + 1, originalSizeAt)
 
-    expect(() => unpackBytes(Buffer.alloc(20 * MEGABYTE + 1))).toThrow('larger than 20 MB')
+    expect(() => unpackBytes(zipOf([]), 500 * MEGABYTE + 1)).toThrow('larger than 500 MB')
     expect(() => unpackBytes(claimsMuch)).toThrow('unpacks to more than 20 MB')
     expect(() => unpackBytes(zipOf(manyNames))).toThrow('more than 5000 entries')
     expect(() => unpackBytes(zipOf([`${'a/'.repeat(20)}x.ts`]))).toThrow('more than 20 levels')

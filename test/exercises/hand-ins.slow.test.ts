@@ -19,6 +19,7 @@ const entry = (await findExercise('08c'))!
 const STARTER = starterFor(entry)
 const RIGHT = carryOver(referenceOf(entry), STARTER, entry.cut)
 const ILL_TYPED = `export const seats: number = 'two'\n${RIGHT}`
+const MAYBE_A_CLASS = expect.stringContaining('If it is from several students')
 const MAC_METADATA = '\0\x05\x16\x07Mac OS X'
 
 function handIn(files: Record<string, string | Buffer>): string {
@@ -79,7 +80,7 @@ it('counts the best of several files, and names each different text once', async
   const { json, remarks } = await graded(folder)
 
   expect(json.passed).toBe(1)
-  expect(remarks).toEqual(['08c: counted c.ts, and not b.ts, a.ts'])
+  expect(remarks).toEqual([MAYBE_A_CLASS, '08c: counted c.ts, and not b.ts, a.ts'])
 })
 
 it('finds build/ at any depth, and counts the best program', async () => {
@@ -88,7 +89,7 @@ it('finds build/ at any depth, and counts the best program', async () => {
   const { json, remarks } = await graded(handIn({ 'build/main.ts': '', ...program }))
 
   expect(json.stages[0].status).toBe('passed')
-  expect(remarks).toEqual(['build: counted new/my/build, and not build'])
+  expect(remarks).toEqual([MAYBE_A_CLASS, 'build: counted new/my/build, and not build'])
 })
 
 it('says why a solution fails although it passes every check', async () => {
@@ -151,11 +152,74 @@ it('says what to do with the folder or the ZIP of a whole class', async () => {
   const folder = handIn(files)
 
   expect((await graded(folder)).remarks).toContain(
-    `2 ZIP files count as one hand-in. For a row each, grade ${folder}/*`,
+    `all of this counts as one hand-in. If it is from several students, grade "${folder}/*"`,
   )
   expect((await graded(handIn({ 'all.zip': zipOf(files) }))).remarks).toContain(
     'ignored all.zip/ada.zip, all.zip/ben.zip (an archive: unpack it first)',
   )
+})
+
+it.each([
+  ['ZIP files', { 'ada/my.zip': zipOf({}), 'ben/my.zip': zipOf({}) }],
+  ['loose files', { 'ada_purge.ts': RIGHT, 'ben_purge.ts': RIGHT }],
+])("advises to unpack a portal's ZIP of %s", async (_, files) => {
+  const { remarks } = await graded(join(handIn({ 'class.zip': zipOf(files) }), 'class.zip'))
+
+  expect(remarks.join('\n')).toContain('unpack it into handed-in/, and grade "handed-in/*"')
+})
+
+/** The files of a clone, whose tests hold solutions, and whose history exceeds a ZIP's limit. */
+function cloneAt(top: string, work: Record<string, string> = {}) {
+  const files = {
+    'scripts/learn.ts': '',
+    'test/my.zip': readFileSync(join(root, 'test/exercises/my-0.6.0.zip')),
+    'test/starter.ts': STARTER,
+    '.git/pack': Buffer.alloc(21 * 2 ** 20),
+    ...work,
+  }
+  return Object.fromEntries(Object.entries(files).map(([name, content]) => [top + name, content]))
+}
+
+it.each([
+  ['a folder', '', false],
+  ['inside another folder', 'week 8/course/', false],
+  ['a ZIP', '', true],
+  ['a folder in a ZIP', 'course-main/', true],
+])('counts only my/ of a clone that is %s', async (_, top, isZipped) => {
+  const gradedClone = (files: Record<string, string | Buffer>) =>
+    graded(handIn(isZipped ? { 'ada.zip': zipOf(files) } : files))
+
+  const untouched = await gradedClone(cloneAt(top))
+  expect(untouched.remarks).toContain('no points: the hand-in has no solution of an exercise')
+  expect(untouched.remarks.join('\n')).toContain('a clone without my/')
+
+  const solved = await gradedClone(cloneAt(top, { [entry.mine]: RIGHT }))
+  expect(solved.json.passed).toBe(1)
+  expect(solved.remarks).toEqual([])
+})
+
+it('names every objection, also to a solution that fails checks', async () => {
+  const text = `let a: any\nconst b = Date\nconst c: number = ''\n${STARTER}`
+  const { remarks } = await graded(handIn({ 'a.ts': text }))
+
+  expect(remarks).toEqual([
+    expect.stringContaining('08c has an error in line 1: `any`'),
+    expect.stringContaining('08c has an error in line 2: Date'),
+    expect.stringContaining("08c has an error in line 3: Type 'string'"),
+  ])
+})
+
+it('gives no points to a solution that calls a forbidden recipe, and says why', async () => {
+  const text = `import { Lock } from '../../src/recipes/index.ts'
+    export async function lock(zk, parent) {
+      const held = await new Lock(zk, parent).acquire()
+      return { token: held.token, unlock: () => held.release() }
+    }`
+  const { json, remarks } = await graded(handIn({ '09d-whole-lock/lock.ts': text, 'a.ts': RIGHT }))
+
+  expect(gradeIn(json, '09d')).toMatchObject({ status: 'failed', kept: 0 })
+  expect(json.passed).toBe(1)
+  expect(remarks).toEqual([expect.stringMatching(/^09d gets no points: line 1: .* recipes/)])
 })
 
 it("counts changes outside the functions in a file without the starter's comments", async () => {
@@ -209,7 +273,7 @@ it('gives the same maximum to a solution that passes, cannot be loaded or is mis
   const { kept } = gradeIn(passing.json, entry.id)
   expect(gradeIn(broken.json, entry.id)).toMatchObject({ kept: 0, promises: kept })
   expect(gradeIn(missing.json, entry.id)).toMatchObject({ kept: 0, promises: kept })
-  expect(broken.remarks).toEqual(['08c cannot be loaded: Unexpected "}"'])
+  expect(broken.remarks).toEqual(['08c gets no points: it cannot be loaded: Unexpected "}"'])
 })
 
 it('grades all that the book of 0.6.0 has saved, also a pass before Reset', async () => {

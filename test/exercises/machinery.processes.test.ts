@@ -13,14 +13,14 @@ import {
 } from '../../exercises/support/catalogue.ts'
 import { same, WrongAnswer } from '../../exercises/support/check.ts'
 import { noSequenceFails } from '../../exercises/support/check-sequences.ts'
-import { objectionsTo } from '../../exercises/support/guard.ts'
+import { objectionsTo, usesForbiddenRecipe } from '../../exercises/support/guard.ts'
 import { judge } from '../../exercises/support/judge.ts'
 import { mutantsOf } from '../../exercises/support/mutate.ts'
 import { formatProgress, parseProgress } from '../../exercises/support/progress.ts'
 import { Runner } from '../../exercises/support/runner.ts'
 import { fitted } from '../../exercises/support/say.ts'
 import { formatVerdict } from '../../exercises/support/verdict.ts'
-import { begin, reset, starterFor, update } from '../../exercises/support/workspace.ts'
+import { begin, reset, starterFor, update, upToDate } from '../../exercises/support/workspace.ts'
 import { bodiesOf, changedSource, starterOf } from '../../tools/cut.ts'
 import { Scratch } from '../../tools/scratch.ts'
 
@@ -152,6 +152,16 @@ describe('the judge of exercises', () => {
     expect(objections.map(({ line }) => line)).toEqual([1, 2])
     expect(objectionsTo(text, majority)).toEqual([])
   })
+
+  it.each([
+    [true, "import { Lock } from '../../src/recipes/index.ts'; new Lock()"],
+    [true, "const { Lock } = await import('../../src/recipes/index.ts')"],
+    [true, 'const { createProtected } = client'],
+    [false, "import { Lock } from '../../src/recipes/index.ts'"],
+    [false, 'function createProtected() {}; createProtected()'],
+  ])('tells whether a forbidden recipe is used (%s): %s', (isUsed, text) => {
+    expect(usesForbiddenRecipe(text, { ...majority, forbidsRecipes: true })).toBe(isUsed)
+  })
 })
 
 describe('the reader’s file', () => {
@@ -184,6 +194,15 @@ describe('the reader’s file', () => {
     writeFileSync(file, `import { former } from '../../src/former.ts'\n${tidied}`)
     expect(update(local)).toHaveLength(1)
     expect(readFileSync(file, 'utf8')).toBe(starterFor(entry))
+  })
+
+  it('keeps the changed helpers of a program to repair after an update', async () => {
+    const lock = (await findExercise('09d'))!
+    const saved = starterFor(lock)
+      .replace(/(?<=Version of the source: )\w+/, 'earlier')
+      .replace('function join(', 'function join(mark: string, ')
+
+    expect(upToDate(saved, lock)).toBe(saved)
   })
 
   it('is told its type errors before a lesson, and no more once they are repaired', async () => {
