@@ -1,7 +1,8 @@
 /** The exercises that can be solved in the website: those that are cut out of `src/`. */
 import MarkdownIt from 'markdown-it'
 import { allExercises, type Entry, referenceOf } from '../../exercises/support/catalogue.ts'
-import { hintsOf } from '../../exercises/support/pages.ts'
+import { hintsOf, nextOnShortPath } from '../../exercises/support/pages.ts'
+import { starterFor } from '../../exercises/support/workspace.ts'
 import { bodiesOf } from '../../tools/cut.ts'
 import { chapters } from '../book/library.ts'
 import { type CodeIndex, type Link, urlOfPlace } from './code-index.ts'
@@ -33,12 +34,19 @@ function onwardLinks(entry: Entry): Link[] {
   const number = entry.id.slice(0, 2)
   const chapter = chapters('.md').find((name) => name.startsWith(number))
   const next = WEB_EXERCISES.find(({ id }) => id > entry.id)
+  const onPath = ALL.find(({ id }) => id === nextOnShortPath(entry.id))
   return [
     { text: 'The book’s solution', url: urlOfPlace(solution) },
     { text: `Back to chapter ${number}`, url: `chapters/${chapter}.html#exercises` },
-    ...(next ? [{ text: `Next exercise: ${next.id}`, url: `${next.folder}/index.html` }] : []),
+    ...linkTo(next, 'Next exercise'),
+    ...linkTo(onPath, 'Next on the short path'),
     { text: 'All your work', url: 'exercises/index.html#in-the-book' },
   ]
+}
+
+function linkTo(entry: Entry | undefined, label: string): Link[] {
+  if (entry === undefined) return []
+  return [{ text: `${label}: ${entry.id}`, url: `${entry.folder}/index.html` }]
 }
 
 /** Says above a chapter's list of exercises which of them can be solved in the website. */
@@ -53,15 +61,17 @@ export function withInvitation(chapter: string): string {
   })
 }
 
-/** Adds the list of exercises, or a task's button and hints. Other pages stay as they are. */
+/** Adds the list of exercises, a task's button and hints, or the program that a task repairs. */
 export function withExercises(path: string, text: string): string {
   if (path === 'exercises/README.md') {
     const list = `<div><WorkButtons /></div><ul class="exercise-list">${ALL.map(listItem).join('')}</ul>`
     return text.replace("<!-- the website's list of exercises -->", () => list)
   }
 
-  const entry = WEB_EXERCISES.find(({ folder }) => path === `${folder}/README.md`)
-  if (entry === undefined) return text
+  const entry = ALL.find(({ folder }) => path === `${folder}/README.md`)
+  if (entry?.draft !== undefined) return withProgram(text, entry)
+  if (entry === undefined || !WEB_EXERCISES.includes(entry)) return text
+
   const { id, mine } = entry
   const offer =
     `<p class="solve"><SolveButton path="${mine}" /> <PassMark id="${id}" /> ` +
@@ -69,6 +79,16 @@ export function withExercises(path: string, text: string): string {
   const hints = `<div><ExerciseHints path="${mine}" :count="${hintsOf(entry).length}" /></div>`
   const task = text.replace('To begin, type', 'In a terminal, type')
   return `${task.replace(/^Time: .*$/m, `$&\n\n${offer}`)}\n## Hints\n\n${hints}\n`
+}
+
+function withProgram(task: string, entry: Entry): string {
+  const program = starterFor(entry).replace(/^(\/\/.*\n)+\n/, '')
+  const section = [
+    '## The program to repair',
+    `This exercise needs a clone. There, the command above puts this program into \`${entry.mine}\`.`,
+    `\`\`\`ts\n${program}\`\`\``,
+  ]
+  return task.replace('## What is provided', (heading) => [...section, heading].join('\n\n'))
 }
 
 function listItem(entry: Entry): string {

@@ -11,7 +11,7 @@ import {
 } from '../../exercises/support/catalogue.ts'
 import type { Checks } from '../../exercises/support/exercise.ts'
 import { mutantsOf } from '../../exercises/support/mutate.ts'
-import { formatList } from '../../exercises/support/pages.ts'
+import { formatList, nextOnShortPath } from '../../exercises/support/pages.ts'
 import { starterFor } from '../../exercises/support/workspace.ts'
 import { variantOf } from '../../tools/cut.ts'
 import { fromWorkspace } from '../../tools/scratch.ts'
@@ -60,6 +60,22 @@ it('marks the same short path in the terminal as in the README', () => {
 
   expect(inTerminal).toHaveLength(8)
   expect(inTerminal).toEqual(inReadme)
+})
+
+it('gives the time of each exercise of the short path, and says if it needs a clone', () => {
+  const readme = readFileSync(join(root, 'exercises/README.md'), 'utf8')
+
+  for (const [row, id] of readme.matchAll(/^\| \[(\d\d[a-z]).*/gm)) {
+    const { minutes, source } = entries.find((entry) => entry.id === id)!
+    const where = source.startsWith('src/') ? 'book or clone' : 'clone'
+    expect(row).toContain(`| ${minutes} | ${where} |`)
+  }
+})
+
+it('leads from an exercise of the short path to its next one, and from no other', () => {
+  expect(nextOnShortPath('02b')).toBe('03d')
+  expect(nextOnShortPath('02a')).toBeUndefined()
+  expect(nextOnShortPath('09d')).toBeUndefined()
 })
 
 function hintsOf({ folder }: Entry): string[] {
