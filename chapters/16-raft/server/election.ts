@@ -37,6 +37,7 @@ export class Election {
     const { kit } = this
     const term = currentTerm.get(kit.disk)
     const last = kit.disk.lastZxid
+
     this.votes = new Set()
     this.vote(() => {
       for (const to of kit.servers) {
@@ -49,14 +50,17 @@ export class Election {
   onRequestVote(from: number, { term, last }: MessageOf<'RequestVote'>): void {
     const { disk } = this.kit
     if (term < currentTerm.get(disk) || term === votedInTerm.get(disk)) return
+
     // The election restriction (3.6.1). Zxids compare by term first, and then by index.
     if (last < disk.lastZxid) return
+
     this.vote(() => this.kit.send(from, { kind: 'Vote', term }))
   }
 
   onVote(from: number, term: number): void {
     if (this.votes === null || term !== currentTerm.get(this.kit.disk)) return
     if (!isQuorum(this.kit, this.votes.add(from).size)) return
+
     this.votes = null
     this.onElected()
   }

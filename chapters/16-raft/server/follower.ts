@@ -1,4 +1,4 @@
-/** Follows one leader over one link. It takes an entry only behind the leader's previous one. */
+/** Follows one leader over one link. It takes an entry only after the leader's previous one. */
 import type { Kit, Link } from '../../../exercises/build/kit.ts'
 import type { Upstream } from '../../../exercises/build/reference/service.ts'
 import {
@@ -29,6 +29,7 @@ export class Follower {
       submit: (session, request) => link.send({ kind: 'Forward', term, session, request }),
       touch: (session) => this.touched.add(session),
     }
+
     // This term has its leader, so there is nothing left to vote for.
     votedInTerm.set(kit.disk, term)
   }
@@ -43,7 +44,7 @@ export class Follower {
 
     const index = indexOf(entry?.zxid ?? prev)
     if (entry !== null) {
-      // Only a conflict truncates. The entries behind an equal one may be committed.
+      // Only a conflict truncates. The entries after an equal one may be committed.
       if (zxidAt(disk, index) !== entry.zxid) {
         disk.truncate(prev)
         disk.append(entry)
@@ -51,7 +52,7 @@ export class Follower {
       disk.sync(() => this.link.send({ kind: 'Appended', term, index }))
     }
 
-    // Behind `index`, this log may still differ from the leader's.
+    // After `index`, this log may still differ from the leader's.
     this.onCommit(Math.min(commit, index))
   }
 

@@ -43,6 +43,7 @@ export class Leader {
 
     // Only an entry of this term can commit the inherited ones, so the leader makes one (6.4).
     this.preparer.order(0n, 0, { kind: 'noop' })
+
     for (const id of kit.servers) if (id !== kit.id) this.lastHeard.set(id, kit.now)
     this.onTick()
   }
@@ -50,23 +51,30 @@ export class Leader {
   /** A leader that is cut off must send its clients away, before their sessions expire (6.2). */
   hasQuorum(): boolean {
     const heard = [...this.lastHeard.values()].filter((at) => this.kit.now - at <= PEER_TIMEOUT)
+    // The leader counts itself too.
     return isQuorum(this.kit, heard.length + 1)
   }
 
   onTick(): void {
     for (const id of this.lastHeard.keys()) {
-      const known = this.peers.get(id)
-      const peer = known ?? { link: this.kit.connect(id), next: this.kit.disk.log.length, match: 0 }
-      this.peers.set(id, peer)
-      if (known) this.send(peer, null)
-      else this.replicate(peer)
+      const peer = this.peers.get(id)
+      if (peer === undefined) this.connect(id)
+      else this.send(peer, null)
     }
+  }
+
+  /** The first guess is that the follower lacks only the last entry. */
+  private connect(id: number): void {
+    const peer = { link: this.kit.connect(id), next: this.kit.disk.log.length, match: 0 }
+    this.peers.set(id, peer)
+    this.replicate(peer)
   }
 
   onLinkMessage(link: Link<Message>, message: Message): void {
     const peer = this.peers.get(link.peer)
     if (peer?.link !== link) return link.close()
     this.lastHeard.set(link.peer, this.kit.now)
+
     if (message.kind === 'Appended') {
       peer.match = message.index
       peer.next = Math.max(peer.next, peer.match + 1)
@@ -95,6 +103,8 @@ export class Leader {
     const { disk } = this.kit
     disk.append(entry)
     for (const peer of this.peers.values()) if (peer.match > 0) this.replicate(peer)
+
+    // The sync does not cover entries that are appended while it runs.
     const index = disk.log.length
     disk.sync(() => {
       this.durable = index
@@ -121,8 +131,10 @@ export class Leader {
     // The highest index that a majority has on disk.
     const index = matches.sort((a, b) => b - a)[Math.floor(this.kit.servers.length / 2)] ?? 0
     if (index <= this.commit) return
+
     // An entry of an earlier term can be on a majority and still be overwritten (3.6.2).
     if (epochOf(zxidAt(this.kit.disk, index)) !== this.term) return
+
     this.commit = index
     for (const peer of this.peers.values()) this.send(peer, null)
     this.onCommit(index)

@@ -19,6 +19,7 @@ export function start(kit: Kit<Message>, random = Math.random): Program<Message>
 
   function apply(commit: number): void {
     for (const txn of disk.log.slice(indexOf(tree.zxid), commit)) (service ?? tree).apply(txn)
+
     // The tree has all that earlier leaders committed only when it has an entry of this term.
     if (role === null || service !== null || epochOf(tree.zxid) !== currentTerm.get(disk)) return
     service = new Service(tree, role.upstream)
@@ -63,10 +64,12 @@ export function start(kit: Kit<Message>, random = Math.random): Program<Message>
     onLinkMessage(link, message) {
       enter(message.term)
       const term = currentTerm.get(disk)
+
       // The reply's term deposes a leader that has been replaced.
       if (message.term < term) return link.send({ kind: 'Rejected', term, index: 0 })
       if (role instanceof Leader) return role.onLinkMessage(link, message)
       if (message.kind !== 'AppendEntries') return link.close()
+
       if (role?.link !== link) {
         endRole()
         role = new Follower(kit, link, apply)
