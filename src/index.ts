@@ -86,6 +86,7 @@ export type {
   ConnectionState,
   CountResult,
   CreateFields,
+  CreateOp,
   CreateOptions,
   CreateResult,
   Data,

@@ -33,9 +33,11 @@ export type ClientTimer =
 
 /** A change to a watched znode or, with type `None`, a change of the session's state. */
 export interface WatchedEvent {
+  /** What has happened to the znode, such as `NodeDataChanged`. */
   readonly type: EventTypeName
+  /** The state of the connection, such as `SyncConnected` or `Disconnected`. */
   readonly state: KeeperStateName
-  /** Null for events of type None. */
+  /** The znode that has changed. Null for events of type None. */
   readonly path: string | null
   /**
    * The transaction that fired the watch; -1 from servers before 3.9 and for events of type None.

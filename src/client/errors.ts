@@ -43,6 +43,7 @@ const wording: Record<KeeperErrorName, string> = {
 
 /** The error of a failed operation. Check its `code`, or use {@link isKeeperError}. */
 export class KeeperError extends Error {
+  /** The name of this class. */
   override name = 'KeeperError'
   /** The code's name, such as `NONODE`; `UNKNOWN` for a number that ZooKeeper does not define. */
   readonly code: KeeperErrorName | 'UNKNOWN'
@@ -79,6 +80,7 @@ export class KeeperError extends Error {
  * The error of a failed multi. No operation was applied. `code` is that of the failed operation.
  */
 export class MultiError extends KeeperError {
+  /** The name of this class. */
   override name = 'MultiError'
   /** Which operation failed, counted from 0. */
   readonly index: number
@@ -97,6 +99,7 @@ export class MultiError extends KeeperError {
  * new watch and read again.
  */
 export class WatchOverflowError extends Error {
+  /** The name of this class. */
   override name = 'WatchOverflowError'
 }
 

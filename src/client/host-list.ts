@@ -10,7 +10,9 @@ const DEFAULT_PORT = 2181
 
 /** The address of a server's client port. */
 export interface ServerAddress {
+  /** A host name or an IP address. */
   readonly host: string
+  /** The TCP port. */
   readonly port: number
 }
 

@@ -182,6 +182,7 @@ export {
 } from './state.ts'
 export { type DeleteSubTreeOptions, deleteSubTree, listSubTree } from './sub-tree.ts'
 export {
+  type CreateOp,
   Transaction,
   type TransactionOp,
   type TransactionResult,

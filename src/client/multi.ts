@@ -37,15 +37,50 @@ export type MultiOp =
       readonly record: PathWatchRequest
     }
 
-/** The result of one operation. Servers before 3.8.2 return no stat for a create. */
+/** The result of one operation, as the server sends it. */
 export type MultiResult =
-  | { readonly kind: 'error'; readonly err: number }
-  | { readonly kind: 'create'; readonly path: string; readonly stat: Stat | null }
-  | { readonly kind: 'delete' }
-  | { readonly kind: 'setData'; readonly stat: Stat }
-  | { readonly kind: 'check' }
-  | { readonly kind: 'getData'; readonly data: Uint8Array | null; readonly stat: Stat }
-  | { readonly kind: 'getChildren'; readonly children: readonly string[] }
+  | {
+      /** Marks a failed read, or any operation of a failed transaction. */
+      readonly kind: 'error'
+      /** A number of `KeeperErrorCode`. */
+      readonly err: number
+    }
+  | {
+      /** Marks the result of a `create`. */
+      readonly kind: 'create'
+      /** The path of the new node, with its sequence number if it has one. */
+      readonly path: string
+      /** The metadata of the new node. Null from servers before 3.8.2. */
+      readonly stat: Stat | null
+    }
+  | {
+      /** Marks the result of a `delete`. */
+      readonly kind: 'delete'
+    }
+  | {
+      /** Marks the result of a `setData`. */
+      readonly kind: 'setData'
+      /** The node's metadata, with its new version. */
+      readonly stat: Stat
+    }
+  | {
+      /** Marks the result of a `check`. */
+      readonly kind: 'check'
+    }
+  | {
+      /** Marks the result of a `getData`. */
+      readonly kind: 'getData'
+      /** The node's data. Null if null was stored. */
+      readonly data: Uint8Array | null
+      /** The node's metadata. */
+      readonly stat: Stat
+    }
+  | {
+      /** Marks the result of a `getChildren`. */
+      readonly kind: 'getChildren'
+      /** The names of the children, in no particular order. */
+      readonly children: readonly string[]
+    }
 
 const END: MultiHeader = { type: -1, done: true, err: -1 }
 

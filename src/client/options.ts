@@ -55,16 +55,17 @@ export interface ClientOptions {
 
 /** The id and password of a session. */
 export interface SessionCredentials {
+  /** The id that a server has given the session. */
   readonly sessionId: SessionId
-  /** 16 bytes. */
+  /** The 16 bytes that the server has sent with the id. */
   readonly passwd: Uint8Array
 }
 
 /** An identity to present to servers. */
 export interface AuthInfo {
-  /** Such as `digest`. */
+  /** The kind of credentials, such as `digest`. */
   readonly scheme: string
-  /** Such as `user:password`. */
+  /** The credentials, such as `user:password`. */
   readonly auth: Data
 }
 
@@ -73,6 +74,7 @@ export interface AuthInfo {
  * sent. If you abort later, the server may still carry it out.
  */
 export interface CallOptions {
+  /** Aborts the call, which rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined
 }
 
@@ -107,11 +109,11 @@ export interface WatchOptions extends ReadOptions {
 
 /** The properties of a new node. */
 export interface CreateFields {
-  /** Empty when left out. */
+  /** The node's data. It is empty when left out. */
   readonly data?: Data | undefined
-  /** PERSISTENT when left out. */
+  /** The kind of node, such as EPHEMERAL (default PERSISTENT). */
   readonly mode?: CreateModeName | undefined
-  /** The client's `defaultAcl` when left out. */
+  /** Which clients may do what with the node. The client's `defaultAcl` when left out. */
   readonly acl?: readonly ACL[] | undefined
   /** For the TTL modes: the node is deleted after this many ms without changes or children. */
   readonly ttl?: Millis | undefined
@@ -189,12 +191,13 @@ export interface ClientState {
    * pause of this process, or if the client holds a lease and its writes are not committed.
    */
   readonly advice: Advice
-  /** 0 until the first server has answered. */
+  /** The session's id. It is 0 until the first server has answered. */
   readonly sessionId: SessionId
   /** The negotiated timeout in ms. Before the first connection, the requested timeout. */
   readonly timeout: Millis
   /** The server that the client is connected or connecting to. */
   readonly server: ServerAddress | null
+  /** The latest zxid in a reply. A server that is behind it refuses this client. */
   readonly lastZxidSeen: Zxid
 }
 

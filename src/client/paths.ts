@@ -9,7 +9,9 @@ export function pathError(path: string): string | undefined {
 
 /** A path that is not valid. Thrown before anything is sent; the message is ZooKeeper's. */
 export class InvalidPathError extends Error {
+  /** The name of this class. */
   override name = 'InvalidPathError'
+  /** The path that was refused. */
   readonly path: string
   constructor(path: string, message: string) {
     super(message)

@@ -18,21 +18,23 @@ export interface Watched {
 
 /** The result of `create`. */
 export interface CreateResult {
-  /** In a sequential mode, the path ends with the sequence number. */
+  /** The path of the new node. In a sequential mode, it ends with the sequence number. */
   readonly path: string
+  /** The metadata of the new node. */
   readonly stat: Stat
 }
 
 /** The result of `exists`. */
 export interface ExistsResult {
-  /** Null if there is no such node. */
+  /** The node's metadata. Null if there is no such node. */
   readonly stat: Stat | null
 }
 
 /** The data and the stat of a node. */
 export interface DataResult {
-  /** On Node it is a Buffer, so `String(data)` is its text. Null if null was stored. */
+  /** The data. On Node it is a Buffer, so `String(data)` is its text. Null if null was stored. */
   readonly data: Uint8Array | null
+  /** The node's metadata. Pass its `version` to a write that depends on this data. */
   readonly stat: Stat
 }
 
@@ -40,54 +42,83 @@ export interface DataResult {
 export interface ChildrenResult {
   /** The names, in no particular order. */
   readonly children: readonly string[]
+  /** The metadata of the parent. */
   readonly stat: Stat
 }
 
 /** The stat of a node after a change. */
 export interface StatResult {
+  /** The node's metadata, with its new version. */
   readonly stat: Stat
 }
 
 /** The result of `getACL`. */
 export interface AclResult {
+  /** The entries of the node's access control list. */
   readonly acl: readonly ACL[]
+  /** The node's metadata. Its `aversion` is the version of this list. */
   readonly stat: Stat
 }
 
 /** One read of a `multiRead`. */
 export interface ReadOp {
+  /** Whether to read the node's data or the names of its children. */
   readonly op: 'getData' | 'getChildren'
+  /** The node to read. */
   readonly path: string
 }
 
 /** The result of one read in a `multiRead`. */
 export type ReadResult =
-  | { readonly op: 'getData'; readonly data: Uint8Array | null; readonly stat: Stat }
-  | { readonly op: 'getChildren'; readonly children: readonly string[] }
-  | { readonly op: 'error'; readonly error: KeeperError }
+  | {
+      /** Marks the result of a `getData`. */
+      readonly op: 'getData'
+      /** The node's data. Null if null was stored. */
+      readonly data: Uint8Array | null
+      /** The node's metadata. */
+      readonly stat: Stat
+    }
+  | {
+      /** Marks the result of a `getChildren`. */
+      readonly op: 'getChildren'
+      /** The names of the children, in no particular order. */
+      readonly children: readonly string[]
+    }
+  | {
+      /** Marks a read that has failed. */
+      readonly op: 'error'
+      /** Why it has failed, such as NONODE. */
+      readonly error: KeeperError
+    }
 
 /** The results of a `multiRead`, in the order of its reads. */
 export interface ReadResults {
+  /** One result for each read. A read that fails does not affect the others. */
   readonly results: readonly ReadResult[]
 }
 
 /** An identity that a server has authenticated. */
 export interface ClientInfo {
+  /** How the client has proved the identity, such as `ip`, `digest`, `sasl` or `x509`. */
   readonly authScheme: string
+  /** The name within the scheme: an address, a user, or the subject of a certificate. */
   readonly user: string
 }
 
 /** The result of `whoAmI`. */
 export interface WhoAmIResult {
+  /** The identities that the server knows for this connection. */
   readonly clientInfo: readonly ClientInfo[]
 }
 
 /** The result of `getEphemerals`. */
 export interface EphemeralsResult {
+  /** The paths of this session's ephemeral nodes that begin with the prefix. */
   readonly ephemerals: readonly string[]
 }
 
 /** The result of `getAllChildrenNumber`. */
 export interface CountResult {
+  /** How many descendants the node has, at any depth. */
   readonly totalNumber: number
 }

@@ -16,19 +16,41 @@ import type { CallOptions, CreateFields } from './options.ts'
 import { prependChroot, stripChroot, validatePath } from './paths.ts'
 import type { Stat } from './stat.ts'
 
+/** The operation of a transaction that creates a node. */
+export interface CreateOp extends CreateFields {
+  /** Creates a node. */
+  readonly op: 'create'
+  /** The node to create. A sequential mode appends a number. */
+  readonly path: string
+}
+
 /** One operation of a transaction. */
 export type TransactionOp =
-  | ({ readonly op: 'create'; readonly path: string } & CreateFields)
-  | { readonly op: 'delete'; readonly path: string; readonly version?: number | undefined }
+  | CreateOp
   | {
-      readonly op: 'setData'
+      /** Deletes a node that has no children. */
+      readonly op: 'delete'
+      /** The node to delete. */
       readonly path: string
-      readonly data: Data
+      /** The version that the node must have. The default, -1, matches any version. */
       readonly version?: number | undefined
     }
   | {
-      readonly op: 'check'
+      /** Replaces the data of a node. */
+      readonly op: 'setData'
+      /** The node to change. */
       readonly path: string
+      /** The new data. */
+      readonly data: Data
+      /** The version that the node must have. The default, -1, matches any version. */
+      readonly version?: number | undefined
+    }
+  | {
+      /** Changes nothing, but fails the transaction if a node is missing or has another version. */
+      readonly op: 'check'
+      /** The node to check. */
+      readonly path: string
+      /** The version that the node must have. -1 matches any version. */
       readonly version: number
       /**
        * Fails with NONODE unless this zxid has created the node. The servers cannot check that, so
@@ -38,18 +60,34 @@ export type TransactionOp =
       readonly czxid?: bigint | undefined
     }
 
-/**
- * The result of one operation of a successful transaction. Servers before 3.8.2 return null as the
- * stat of a create.
- */
+/** The result of one operation of a successful transaction. */
 export type TransactionResult =
-  | { readonly op: 'create'; readonly path: string; readonly stat: Stat | null }
-  | { readonly op: 'delete' }
-  | { readonly op: 'setData'; readonly stat: Stat }
-  | { readonly op: 'check' }
+  | {
+      /** Marks the result of a `create`. */
+      readonly op: 'create'
+      /** The path of the new node, with its sequence number if it has one. */
+      readonly path: string
+      /** The metadata of the new node. Null from servers before 3.8.2. */
+      readonly stat: Stat | null
+    }
+  | {
+      /** Marks the result of a `delete`. */
+      readonly op: 'delete'
+    }
+  | {
+      /** Marks the result of a `setData`. */
+      readonly op: 'setData'
+      /** The node's metadata, with its new version. */
+      readonly stat: Stat
+    }
+  | {
+      /** Marks the result of a `check`. */
+      readonly op: 'check'
+    }
 
 /** The results of a successful transaction, in the order of its operations. */
 export interface TransactionResults {
+  /** One result for each operation. */
   readonly results: readonly TransactionResult[]
 }
 

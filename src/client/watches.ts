@@ -42,7 +42,9 @@ export class OneShotWatch implements WatchListener {
  * it.
  */
 export class PersistentWatch extends EventQueue<WatchedEvent> implements WatchListener {
+  /** Always true: the watch stays after an event. */
   readonly persistent = true
+  /** The path that was passed to `addWatch`. */
   readonly path: string
   /** @internal */
   onGap: (() => void) | undefined

@@ -12,6 +12,7 @@ type Pem = string | Bytes
 export interface ServerCertificate {
   /** The names that the certificate is for, such as `DNS:zk1.example.com, IP Address:10.0.0.1`. */
   readonly subjectaltname?: string | undefined
+  /** The SHA-256 hash of the certificate, as hexadecimal bytes with colons between them. */
   readonly fingerprint256: string
   /** The certificate itself, in DER. */
   readonly raw: Uint8Array
@@ -26,13 +27,17 @@ export interface ServerCertificate {
 export interface TlsOptions {
   /** The authorities to trust, instead of Node's built-in list. */
   readonly ca?: Pem | Pem[] | undefined
+  /** The client's certificate in PEM, followed by any intermediate ones. */
   readonly cert?: Pem | Pem[] | undefined
+  /** The private key of `cert`, in PEM. */
   readonly key?: Pem | (Pem | { pem: Pem; passphrase?: string | undefined })[] | undefined
   /** Key and certificate together, as PKCS12. */
   readonly pfx?: Pem | (Pem | { buf: Pem; passphrase?: string | undefined })[] | undefined
   /** The password of `key` or `pfx`. */
   readonly passphrase?: string | undefined
+  /** The oldest version of TLS to accept. The default is Node's. */
   readonly minVersion?: 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3' | undefined
+  /** The newest version of TLS to offer. The default is Node's. */
   readonly maxVersion?: 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3' | undefined
   /** The server's name, if it differs from the host in the connect string. */
   readonly servername?: string | undefined
