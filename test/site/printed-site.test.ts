@@ -31,6 +31,7 @@ it.each([
   'chapters/04-zab.html',
   'exercises/04c/index.html',
   'docs/differences.html',
+  'docs/settings.html',
   'api/zookeeper-from-scratch.Interface.Stat.html',
 ])('%s prints whole, without the menus and the open pane', async (path) => {
   await open(path + WITH_PANE)
