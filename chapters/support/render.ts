@@ -14,6 +14,8 @@ export interface RenderOptions {
   readonly notes: ReadonlySet<string>
   /** Extra headings, keyed by the name of the note that each one precedes. */
   readonly headings?: ReadonlyMap<string, string>
+  /** Paragraphs below those headings. Each is shown once. */
+  readonly remarks?: ReadonlyMap<string, string | undefined>
 }
 
 /** The rendered lines. `ends` holds the number of lines up to and including each event. */
@@ -124,6 +126,7 @@ class Scenes {
   private omitted = false
   /** The number of `hide` events without their `reveal`. */
   private depth = 0
+  private readonly remarked = new Set<string>()
 
   constructor(renderOptions: RenderOptions) {
     this.renderOptions = renderOptions
@@ -159,6 +162,17 @@ class Scenes {
         event,
         effects: [],
         notes: [note('phase', heading, 'the script')],
+      }
+      const remark = this.renderOptions.remarks?.get(shown[turn]!.name)
+      if (remark !== undefined && !this.remarked.has(remark)) {
+        this.remarked.add(remark)
+        yield {
+          ...record,
+          host: SCRIPT_HOST,
+          event: { kind: 'aside' },
+          effects: [],
+          notes: [note('aside', remark, 'the script')],
+        }
       }
       yield { ...record, notes: shown.slice(turn) }
     }
