@@ -1,7 +1,5 @@
 /** Renews the quotations of the chapters, and checks that they are up to date. */
 
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import {
   type Quotation,
   quotationsOf,
@@ -12,7 +10,7 @@ import {
 import { Progress } from '../../tools/progress.ts'
 import { sources as filesIn } from '../../tools/source.ts'
 import { linesInSight, tally } from './audit.ts'
-import { appendices, chapters, exercisesOf, fileAt, root, SMALL_ZOOKEEPER } from './library.ts'
+import { appendices, chapters, exercisesOf, fileAt, SMALL_ZOOKEEPER } from './library.ts'
 import { Outputs } from './outputs.ts'
 import { unprintedLines } from './unprinted.ts'
 
@@ -151,7 +149,6 @@ function pagesOf(numbers: readonly string[] = []): Page[] {
     )
   return paths
     .filter((path) => numbers.length === 0 || isWanted(path))
-    .filter((path) => existsSync(join(root, path)))
     .map((path) => ({ path, text: fileAt(path) }))
 }
 

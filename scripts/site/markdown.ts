@@ -168,7 +168,7 @@ function fence(token: Token, comment: string, page: Page): Token[] {
 
 /** Makes the link below a listing open the quoted lines, not the top of their file. */
 function linkToLines(caption: Token, listing: Token, comment: string, page: Page): void {
-  const [, source] = /^<!-- code: (\S+)/.exec(comment) ?? []
+  const [, source] = /^<!-- code: ([^\s;]+)/.exec(comment) ?? []
   const url = source === undefined ? null : urlOf(source, page)
   const link = caption.children?.find((one) => url !== null && one.attrGet('href') === url)
   if (source !== undefined) link?.attrSet('href', url + linesOf(listing.content, fileAt(source)))

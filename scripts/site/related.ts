@@ -16,9 +16,7 @@ export class Related {
   private readonly sections = chapters('.md').flatMap((name) =>
     sectionsOf(`chapters/${name}.md`, name.slice(0, 2)),
   )
-  private readonly appendix = kindOf(SMALL_ZOOKEEPER.page)
-    ? sectionsOf(SMALL_ZOOKEEPER.page, 'Appendix:')
-    : []
+  private readonly appendix = sectionsOf(SMALL_ZOOKEEPER.page, 'Appendix:')
   private readonly exercises = exercisesOf('0').concat(exercisesOf('1'))
   private readonly texts = new Map<string, string>()
   private readonly sources = filesBelow('src')
