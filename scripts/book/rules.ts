@@ -9,8 +9,8 @@ import ts from 'typescript'
 import { nodesOf, parse } from '../../tools/source.ts'
 
 /**
- * A link's text is a name in backticks, or a title in straight quotes. A link to an `index.ts` names
- * its folder.
+ * A link's text is a name in backticks, or a title in straight quotes. A link to an `index.ts`
+ * names its folder.
  */
 export const NAMED_LINK = /\[(`(?:[A-Z]\w*\.)?\w+`|"[^"\n]+")\]\(([\w./-]+(?<!\/index)\.ts)\)/g
 
@@ -19,8 +19,8 @@ export function isRulesPage(path: string): boolean {
 }
 
 /**
- * The anchor of the declaration or test that a link names, such as `#L12-L20`. Null unless the source
- * has exactly one of that name.
+ * The anchor of the declaration or test that a link names, such as `#L12-L20`. Null unless the
+ * source has exactly one of that name.
  */
 export function anchorOfName(linkText: string, source: string): string | null {
   const file = parse('linked.ts', source).tree

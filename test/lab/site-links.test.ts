@@ -32,7 +32,8 @@ describe('Markdown in the site', () => {
     const lines = fileAt(file).split('\n')
     const first = lines.findIndex((line) => line.startsWith('export '))
     const listing = lines.slice(first, first + 2).join('\n')
-    const text = `<!-- code: ${file}; lines /a/ - /b/ -->\n~~~ts\n${listing}\n~~~\n*From [it](../${file})*`
+    const comment = `<!-- code: ${file}; lines /a/ - /b/ -->`
+    const text = `${comment}\n~~~ts\n${listing}\n~~~\n*From [it](../${file})*`
     expect(render(text)).toContain(`majority.ts.html#L${first + 1}-L${first + 2}"`)
   })
 
