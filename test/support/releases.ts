@@ -13,6 +13,7 @@ export const RELEASES = {
   '0.5.0': '6c478be6',
   '0.6.0': '094da6b1',
   '0.7.0': 'f23e4d21',
+  '0.8.0': '4a917c07',
 }
 
 export type Version = keyof typeof RELEASES
