@@ -6,7 +6,8 @@ import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFailed } from 'vitest'
-import { ARCHIVE, CACHE, codeBlock, need } from './manual.ts'
+import { codeBlock } from '../support/manual.ts'
+import { ARCHIVE, CACHE, need } from './manual.ts'
 import { eventually, type Host, type Job, leaderAmong, modeOf, Network } from './network.ts'
 
 need({

@@ -60,11 +60,16 @@ export class Host {
     return this.holder.pid as number
   }
 
+  /** The command line that runs a program on this host, as root. */
+  enter(...command: string[]): [string, ...string[]] {
+    const pids = `--pid=/proc/${this.pid}/ns/pid_for_children`
+    return ['nsenter', '--target', `${this.pid}`, '--net', '--uts', '--mount', pids, ...command]
+  }
+
   /** Starts a program as root. */
   start(...command: string[]): Job {
-    const pids = `--pid=/proc/${this.pid}/ns/pid_for_children`
-    const enter = ['--target', `${this.pid}`, '--net', '--uts', '--mount', pids]
-    return new Job(spawn('nsenter', [...enter, ...command], { stdio: ['ignore', 'pipe', 'pipe'] }))
+    const [program, ...args] = this.enter(...command)
+    return new Job(spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] }))
   }
 
   /** Runs a script as root, and returns its output. Throws if a command fails. */

@@ -1,12 +1,14 @@
 /**
  * The manual as one story on one installation: it types the commands of each page in turn, as a
- * user who is not root. Nothing is reset in between, so a page that undoes an earlier one fails.
+ * user who is not root and has one shell on each host. Nothing is reset in between, so a page that
+ * undoes an earlier one fails.
  */
 import { X509Certificate } from 'node:crypto'
 import fs from 'node:fs'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFailed, vi } from 'vitest'
+import { codeBlock, OperatorShell } from '../support/manual.ts'
 import { installApache, VERSIONS } from './apache.ts'
-import { ARCHIVE, codeBlock, need, ROOT } from './manual.ts'
+import { ARCHIVE, need, ROOT } from './manual.ts'
 import { eventually, type Host, leaderAmong, modeOf, Network } from './network.ts'
 
 need({
@@ -27,18 +29,45 @@ const zk = (n: number) => hosts[n - 1] as Host
 let members: Host[] = []
 /** A host that has no part in the ensemble. */
 let outside: Host
-afterAll(() => network.remove())
+const shells = new Map<Host, OperatorShell>()
+afterAll(async () => {
+  await Promise.all([...shells.values()].map((shell) => shell.close()))
+  await network.remove()
+})
 // A step may restart each of the five servers in turn, and do so twice.
 vi.setConfig({ testTimeout: 900_000 })
 
 const UID = 4242
 
-/** Runs commands in the user's home folder. `path` repeats the `export PATH` of the manual. */
-function type(host: Host, commands: string, { uid = UID, path = true } = {}): Promise<string> {
-  const PATH = `${path ? '/home/ada/zookeeper/bin:' : ''}/usr/local/bin:/usr/bin:/bin`
+const PATH = '/usr/local/bin:/usr/bin:/bin'
+
+/** The command that starts bash in ada's home folder. */
+function bashOf(uid: number, path: string): string[] {
   const user = ['setpriv', `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups']
-  const shell = ['env', '-i', '-C', '/home/ada', 'HOME=/home/ada', `PATH=${PATH}`, 'bash', '-ec']
-  return host.start(...user, ...shell, commands).succeeded()
+  const env = ['env', '-i', '-C', '/home/ada', 'HOME=/home/ada', `PATH=${path}`]
+  return [...user, ...env, 'bash', '--norc']
+}
+
+/** Types commands into ada's shell on this host. */
+function type(host: Host, commands: string): Promise<string> {
+  const shell = shells.get(host) ?? new OperatorShell(host.enter(...bashOf(UID, PATH)))
+  shells.set(host, shell)
+  return shell.type(commands)
+}
+
+/** Runs commands under a user id that has no name. */
+function runAsAnotherUser(host: Host, commands: string): Promise<string> {
+  const bash = bashOf(123_456, `/home/ada/zookeeper/bin:${PATH}`)
+  return host.start(...bash, '-ec', commands).succeeded()
+}
+
+/** Types a block that must fail, and leave all files in `folder` as they are. */
+async function expectRefusal(host: Host, block: string, folder: string): Promise<void> {
+  const checksums = () => type(host, `find ${folder} -type f -exec cksum {} + | sort`)
+  const before = await checksums()
+
+  await expect(type(host, block)).rejects.toThrow('a command has failed')
+  expect(await checksums()).toBe(before)
 }
 
 const typeOnAll = (commands: string) => Promise.all(members.map((host) => type(host, commands)))
@@ -110,16 +139,28 @@ beforeAll(async () => {
 
 describe('docs/install.md', () => {
   it('forms an ensemble of five from the archive, copied with scp', async () => {
-    await type(zk(1), codeBlock('install', 'Unpack and configure'), { path: false })
+    await type(zk(1), codeBlock('install', 'Unpack and configure'))
     for (const host of members) {
-      const start = codeBlock('install', 'Start the servers')
-      expect(await type(host, start, { path: false })).toContain('STARTED')
+      expect(await type(host, codeBlock('install', 'Start the servers'))).toContain('STARTED')
     }
     await leaderAmong(members)
     const statuses = await typeOnAll(codeBlock('install', 'Check the ensemble'))
     const modes = statuses.map((text) => /Mode: (\w+)/.exec(text)?.[1])
     expect(modes.filter((mode) => mode !== 'follower')).toEqual(['leader'])
     expect(await type(zk(3), codeBlock('install', 'Write and read'))).toMatch(/^world$/m)
+  })
+
+  it('keeps an installation that exists', async () => {
+    await type(zk(1), 'echo "# edited" >> zookeeper/conf/zoo.cfg')
+    await expectRefusal(zk(1), codeBlock('install', 'Unpack and configure'), 'zookeeper/conf')
+  })
+
+  it('upgrades a server from the newest of two archives', async () => {
+    await type(zk(1), 'echo older > zookeeper-from-scratch-0.1.0.tgz; rm zookeeper/NOTICE')
+    await type(zk(1), codeBlock('install', 'Upgrade'))
+
+    await leaderAmong(members)
+    await type(zk(1), 'ls zookeeper/NOTICE; grep "# edited" zookeeper/conf/zoo.cfg')
   })
 
   it('is open at first, on every port that has data', async () => {
@@ -150,7 +191,7 @@ describe('docs/install.md', () => {
       mount -t tmpfs tmpfs /mnt; tar -xzf ${network.folder}/*.tgz -C /mnt
       printf 'dataDir=/mnt/data\\nclientPort=2181\\n' > /mnt/package/conf/zoo.cfg`)
     const commands = '/mnt/package/bin/zkServer.sh start; /mnt/package/bin/zkServer.sh stop'
-    expect(await type(zk(6), commands, { uid: 123_456 })).toMatch(/STARTED.*STOPPED/s)
+    expect(await runAsAnotherUser(zk(6), commands)).toMatch(/STARTED.*STOPPED/s)
   })
 
   it('has a unit file that systemd accepts', async () => {
@@ -164,20 +205,33 @@ describe('docs/install.md', () => {
 
 describe('docs/security.md', () => {
   it('turns on TLS, with certificates that name only hosts', async () => {
+    await expectRefusal(zk(1), codeBlock('security', 'Turn on TLS'), 'zookeeper/conf')
     await type(zk(1), codeBlock('security', 'Make certificates'))
+    await type(zk(1), codeBlock('security', 'Make certificates', 1))
     await typeOnAll(codeBlock('security', 'Turn on TLS'))
     await leaderAmong(members)
     expect(await type(zk(1), codeBlock('security', 'Connect with TLS'))).toContain('x509: CN=app')
-    await typeOnAll(codeBlock('security', 'Close the plain port'))
-    await leaderAmong(members)
+    await typeInTurn(codeBlock('security', 'Close the plain port'))
     expect(await leaksTo(outside)).toEqual([])
+  })
+
+  it('renews the certificates under the same authority', async () => {
+    const keyStore = () => type(zk(2), 'cat zookeeper/conf/keystore.pem')
+    const before = await keyStore()
+    await expectRefusal(zk(1), codeBlock('security', 'Make certificates'), 'authority')
+    await expectRefusal(zk(2), codeBlock('security', 'Make certificates', 1), 'zookeeper/conf')
+
+    await type(zk(1), codeBlock('security', 'Make certificates', 1))
+    expect(await keyStore()).not.toBe(before)
+    await typeInTurn('zkServer.sh restart')
   })
 
   it('turns on SASL for servers and clients', async () => {
     await typeOnAll(codeBlock('security', 'Turn on SASL'))
     const leader = await leaderAmong(members)
     expect(await type(leader, 'cat zookeeper-data/*.out')).toContain('has logged in as server')
-    await typeOnAll(codeBlock('security', 'Demand a login'))
+    await expectRefusal(zk(1), codeBlock('security', 'Turn on SASL'), 'zookeeper/conf')
+    await typeInTurn(codeBlock('security', 'Demand a login'))
     await expectSecured()
     expect(await type(zk(4), 'zkCli.sh whoami')).toContain('sasl: app')
     expect(await type(zk(1), codeBlock('security', 'Connect with TLS'))).toContain('sasl: app')
@@ -196,7 +250,7 @@ END`
   it('tells another user the status, who can read none of the secrets', async () => {
     const commands =
       'cd zookeeper/conf; test ! -r keystore.pem -a ! -r jaas.conf; zkServer.sh status'
-    expect(await type(zk(2), commands, { uid: 123_456 })).toContain('Mode: ')
+    expect(await runAsAnotherUser(zk(2), commands)).toContain('Mode: ')
   })
 })
 
@@ -205,13 +259,21 @@ describe('docs/backup.md', () => {
     await type(zk(2), codeBlock('backup', 'Protect the root'))
     expect(await type(zk(2), codeBlock('backup', 'Make a backup'))).toContain('last_zxid: 0x')
     expect(await type(zk(2), 'zk-snapshot backup')).toContain('/secret-path')
-    await type(zk(2), 'for n in 1 3 4 5 6; do scp backup headers zk$n:; done')
 
     const section = 'Restore the backup while the servers are running'
     await type(zk(2), 'zkCli.sh delete /secret-path')
     await typeInTurn(codeBlock('backup', section))
     await type(zk(2), codeBlock('backup', section, 1))
     await expectSecured()
+  })
+
+  it('tries the backup beside the live server, and leaves that server alone', async () => {
+    await type(zk(2), 'zkCli.sh create /after-the-backup')
+    const trial = codeBlock('backup', 'Try the backup before you need it').trim()
+
+    expect(await type(zk(2), `${trial} <<< 'ls /'`)).toContain('[hello, secret-path, zookeeper]')
+    await type(zk(2), 'zkCli.sh delete /after-the-backup')
+    expect(await zk(2).run('ss -ltnH')).not.toContain(':2191')
   })
 })
 
@@ -222,6 +284,11 @@ describe('docs/reconfiguration.md', () => {
     await type(zk(6), codeBlock('reconfiguration', 'Copy the installation'))
     await type(zk(1), codeBlock('reconfiguration', 'Copy the installation', 1))
     await type(zk(6), codeBlock('reconfiguration', 'Start the new server'))
+    await type(zk(6), 'export PATH=$HOME/zookeeper/bin:$PATH')
+    for (const host of [zk(6), zk(2)]) {
+      const again = codeBlock('reconfiguration', 'Start the new server')
+      await expectRefusal(host, again, 'zookeeper/conf zookeeper-data/myid')
+    }
     members = hosts
     await leaderAmong(members)
     await type(zk(3), codeBlock('reconfiguration', 'Change the members'))
@@ -245,6 +312,46 @@ async function expectNewMembers(): Promise<void> {
   expect(voters).toEqual([2, 3, 4, 5, 6].map((n) => `server.${n}`))
 }
 
+/** Stops all servers, and waits until they have ended, which Apache's script does not. */
+async function stopAll(zkServer: string): Promise<void> {
+  await typeOnAll(`
+    pid=$(cat zookeeper-data/zookeeper_server.pid)
+    ${zkServer} stop
+    while kill -0 $pid 2> /dev/null; do sleep 0.2; done`)
+}
+
+/** The steps after zk2 has got its folder `history`. */
+async function giveHistoryToAll(zkServer: string): Promise<void> {
+  const section = 'Give every server the same history'
+  await type(zk(2), codeBlock('recovery', section).replace('zk1', 'zk6'))
+  const printed = await typeOnAll(codeBlock('recovery', section, 1))
+  expect(new Set(printed.map((text) => /^Ready.*/m.exec(text)![0])).size).toBe(1)
+
+  await typeOnAll(`${zkServer} start`)
+  await expectSecured()
+  await expectNewMembers()
+}
+
+async function restoreWhileStopped(zkServer: string): Promise<void> {
+  const section = 'Restore the backup while the servers are stopped'
+  await type(zk(2), 'zkCli.sh delete /secret-path')
+  await stopAll(zkServer)
+
+  await type(zk(2), codeBlock('backup', section))
+  await type(zk(2), codeBlock('backup', section, 1))
+  await giveHistoryToAll(zkServer)
+}
+
+async function recoverFromLostQuorum(zkServer: string): Promise<void> {
+  await type(zk(2), 'zkCli.sh create /before-the-loss')
+  await stopAll(zkServer)
+  for (const n of [4, 5, 6]) await type(zk(n), 'rm -r zookeeper-data/version-2*')
+
+  await type(zk(2), codeBlock('recovery', 'Disaster recovery after a lost quorum'))
+  await giveHistoryToAll(zkServer)
+  await type(zk(6), 'zkCli.sh delete /before-the-loss')
+}
+
 describe('docs/recovery.md', () => {
   it('repairs a server with a damaged log from the others', async () => {
     const leader = await leaderAmong(members)
@@ -260,37 +367,43 @@ describe('docs/recovery.md', () => {
   })
 
   it('restores the backup from before the reconfig while the servers are stopped', async () => {
-    await type(zk(2), 'zkCli.sh delete /secret-path')
-    await typeOnAll('zkServer.sh stop')
-    await typeOnAll(codeBlock('backup', 'Restore the backup while the servers are stopped'))
-    await typeOnAll('zkServer.sh start')
-    await expectSecured()
-    await expectNewMembers()
+    await restoreWhileStopped('zkServer.sh')
+  })
+
+  it('recovers from the loss of three disks', async () => {
+    await recoverFromLostQuorum('zkServer.sh')
   })
 })
 
 describe('docs/migration.md', () => {
-  const versions = () => typeOnAll('exec 3<>/dev/tcp/127.0.0.1/2181; echo srvr >&3; head -n 1 <&3')
+  const versions = () => typeOnAll('{ echo srvr >&3; head -n 1 <&3; } 3<>/dev/tcp/127.0.0.1/2181')
 
   it('prepares the ensemble', async () => {
     await typeOnAll(codeBlock('migration', 'Prepare a secured ensemble for Apache ZooKeeper'))
   })
 
-  it.each(VERSIONS)('moves to Apache ZooKeeper %s and back', async (version) => {
-    const home = `${network.folder}/apache-${version}`
-    installApache(version, home)
-    await typeOnAll(`ln -sfn ${home} apache-zookeeper`)
-    await typeInTurn(codeBlock('migration', 'Switch the servers'))
-    for (const line of await versions())
-      expect(line).toMatch(new RegExp(`: ${version}(?!.*scratch)`))
-    await expectSecured()
-    await type(zk(2), `zkCli.sh create /written-to-${version} kept`)
+  it.each(VERSIONS)(
+    'moves to Apache ZooKeeper %s, recovers it, and moves back',
+    async (version) => {
+      const home = `${network.folder}/apache-${version}`
+      installApache(version, home)
+      await typeOnAll(`ln -sfn ${home} apache-zookeeper`)
+      await typeInTurn(codeBlock('migration', 'Switch the servers'))
+      for (const line of await versions())
+        expect(line).toMatch(new RegExp(`: ${version}(?!.*scratch)`))
+      await expectSecured()
 
-    await typeInTurn(codeBlock('migration', 'Switch the servers', 1))
-    for (const line of await versions()) expect(line).toContain('zookeeper-from-scratch')
-    await expectSecured()
-    expect(await type(zk(6), `zkCli.sh get /written-to-${version}`)).toMatch(/^kept$/m)
-  })
+      const apache = '~/apache-zookeeper/bin/zkServer.sh --config ~/zookeeper/conf'
+      await restoreWhileStopped(apache)
+      await recoverFromLostQuorum(apache)
+      await type(zk(2), `zkCli.sh create /written-to-${version} kept`)
+
+      await typeInTurn(codeBlock('migration', 'Switch the servers', 1))
+      for (const line of await versions()) expect(line).toContain('zookeeper-from-scratch')
+      await expectSecured()
+      expect(await type(zk(6), `zkCli.sh get /written-to-${version}`)).toMatch(/^kept$/m)
+    },
+  )
 })
 
 describe('docs/containers.md', () => {
@@ -301,6 +414,7 @@ describe('docs/containers.md', () => {
     const pods = manifest.match(/(?<=server\.\d=)[^:]+/g) ?? []
     const names = pods.flatMap((name) => [name, `${name}.default.svc.cluster.local`])
     expect(names.filter((name) => certificate.checkHost(name))).toHaveLength(6)
+    await expectRefusal(zk(1), codeBlock('containers', 'Kubernetes'), 'zookeeper-tls')
   })
 })
 
