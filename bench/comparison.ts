@@ -1,11 +1,11 @@
 /**
  * Measures several kinds of server side by side. Each kind is started several times with empty
- * folders. The servers of the last start are warmed up, and then take turns at each load, so that
- * noise affects them alike. Every other round reverses the order.
+ * folders. The servers of the last start are warmed up. The kinds take turns at each load and each
+ * recovery, so that noise affects them alike. Every other round reverses the order.
  */
 import { Ensemble, type Kind } from '../tools/servers.ts'
 import type { Round, Row } from './figures.ts'
-import { type Measurement, memoryOf, type Period, start, underLoad } from './measure.ts'
+import { type Measurement, memoryOf, type Period, start, underLoad, untilIdle } from './measure.ts'
 import { type Recovery, type RecoveryPlan, startFilled } from './recovery.ts'
 import { describeWarmUp, type WarmUpPlan, warmUp } from './warm-up.ts'
 import { fill, type Workload } from './workloads.ts'
@@ -85,23 +85,34 @@ export class Comparison {
     return [...rows].map(([name, rounds]) => ({ name, rounds }))
   }
 
-  /** Measures one recovery. Only one kind of server runs at a time, because the trees are large. */
+  /** Measures one recovery, with a large tree in each kind of server. */
   async recover({ title, servers, warmsUp, measure }: Recovery, plan: RecoveryPlan): Promise<Row> {
-    const found: Measurement[][] = []
-    for (const contestant of this.contestants) {
-      const ofContestant: Measurement[] = []
-      found.push(ofContestant)
-      await this.attempt(`${contestant.name}: ${title}`, async () => {
-        await using ensemble = await prepare(contestant, servers)
-        await startFilled(ensemble, plan)
-        if (warmsUp !== undefined) await this.warmUp(contestant, ensemble, [warmsUp])
-        while (ofContestant.length < plan.rounds) ofContestant.push(await measure(ensemble, plan))
-      })
-    }
+    const ensembles: Ensemble[] = []
+    const rounds: Round[] = []
+    try {
+      for (const contestant of this.contestants) {
+        const ensemble = await prepare(contestant, servers)
+        ensembles.push(ensemble)
+        const isReady = await this.attempt(`${contestant.name}: ${title}`, async () => {
+          await startFilled(ensemble, plan)
+          if (warmsUp !== undefined) await this.warmUp(contestant, ensemble, [warmsUp])
+        })
+        if (!isReady) return { name: title, rounds }
+      }
 
-    const length = Math.min(...found.map((ofContestant) => ofContestant.length))
-    const rounds = Array.from({ length }, (_, i) => roundOf(found.map((all) => all[i]!)))
-    return { name: title, rounds }
+      for (let round = 1; round <= plan.rounds; round++) {
+        const found = await this.inTurn(round, `round ${round}`, title, async (_, i) => {
+          // The servers of the previous turn may still be writing a snapshot.
+          await untilIdle(ensembles.flatMap((ensemble) => ensemble.servers))
+          return measure(ensembles[i]!, plan)
+        })
+        if (found === null) break
+        rounds.push(found)
+      }
+      return { name: title, rounds }
+    } finally {
+      for (const ensemble of ensembles) await ensemble[Symbol.asyncDispose]()
+    }
   }
 
   /** Reports a step, and runs it. Returns false if it has failed. */

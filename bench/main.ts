@@ -35,7 +35,7 @@ const QUICK = {
   znodes: 1000,
 }
 
-const FULL_RECOVERY = { rounds: 3, znodes: 300_000, loadTime: 20_000 }
+const FULL_RECOVERY = { rounds: 6, znodes: 300_000, loadTime: 20_000 }
 const QUICK_RECOVERY = { rounds: 1, znodes: 30_000, loadTime: 1000 }
 const NAMES = [...Object.keys(WORKLOADS), ...Object.keys(RECOVERIES)]
 /** The other rows each need a warm-up of their own, so they are measured only on request. */

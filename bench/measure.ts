@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Ensemble, Server } from '../tools/servers.ts'
+import { type Ensemble, type Server, until } from '../tools/servers.ts'
 import { createRequest } from './family.ts'
 import { type Figures, quantile } from './figures.ts'
 import { once, Session } from './session.ts'
@@ -14,6 +14,9 @@ import type { Workload } from './workloads.ts'
 const START_TIMEOUT = 60_000
 /** How often a client tries to write while they start, in ms. */
 const RETRY_INTERVAL = 20
+/** Servers are idle if they use less than this share of a core for `IDLE_TIME` ms. */
+const IDLE_SHARE = 0.1
+const IDLE_TIME = 500
 
 /** The durations of the warm-up and of the measurement, in ms. */
 export interface Period {
@@ -89,6 +92,15 @@ export async function start({ servers }: Ensemble, all: readonly Server[]): Prom
   const time = await startToFirstWrite(servers)
   const { load, others } = usage()
   return { figures: { time }, load, others }
+}
+
+/** Waits until the servers have finished their background work. */
+export async function untilIdle(servers: readonly Server[]): Promise<void> {
+  await until('the servers are idle', async () => {
+    const before = processorTimeOf(servers)
+    await sleep(IDLE_TIME)
+    return processorTimeOf(servers) - before < IDLE_SHARE * IDLE_TIME
+  })
 }
 
 /** The average memory of the servers. */

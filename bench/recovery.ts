@@ -46,8 +46,9 @@ export const RECOVERIES: Readonly<Record<string, Recovery>> = {
     title: 'set, beside snapshots',
     servers: 1,
     warmsUp: FULL_LOAD,
+    // A turn starts with an idle server, so the count begins only when snapshots are under way.
     measure: ({ servers }, { loadTime }) =>
-      underLoad(servers, servers, FULL_LOAD, { warming: 0, counted: loadTime / 4 }),
+      underLoad(servers, servers, FULL_LOAD, { warming: loadTime / 4, counted: loadTime / 4 }),
   },
 }
 
