@@ -53,6 +53,22 @@ describe('timers', () => {
     )
   })
 
+  it('do not give Node a negative delay after a stall, because Node would print a warning', () => {
+    const setTimer = vi.spyOn(globalThis, 'setTimeout')
+    // Each reading of this clock is 8 ms later than the one before.
+    let now = 0
+    const timers = new Timers<Name>(
+      () => (now += 8),
+      () => {},
+    )
+
+    timers.set('a', 1)
+    const delays = setTimer.mock.calls.map(([, delay]) => delay)
+    setTimer.mockRestore()
+
+    expect(delays).toEqual([0])
+  })
+
   it('leave nothing behind when they are cleared', () => {
     const timers = new Timers<Name>(
       () => Date.now(),
