@@ -112,8 +112,12 @@ it.each(['SIGINT', 'SIGKILL'] as const)(
   },
 )
 
-it('npm test then installs, whatever npm is set to omit, while a chapter waits for it', async () => {
-  const env = { npm_config_ignore_scripts: 'true', NODE_ENV: 'production' }
+it('npm test then installs, whatever npm is set to omit or allow, while a chapter waits', async () => {
+  const env = {
+    npm_config_ignore_scripts: 'true',
+    npm_config_allow_scripts: 'some-global-tool',
+    NODE_ENV: 'production',
+  }
   const test = start('npm', ['test', '--', 'test/quorum/majority.test.ts'], env)
   await test.prints('Packages are missing')
 
