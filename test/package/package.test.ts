@@ -27,7 +27,7 @@ const TOOLS = [
   'publint@0.3.25',
   '@arethetypeswrong/cli@0.18.5',
 ]
-const NODES = [20, 22, 24]
+const NODES = [20, 22, 24, 26]
 /** The oldest and the newest npm. Version 12 blocks Git URLs and install scripts by default. */
 const NPMS = [10, 12]
 
