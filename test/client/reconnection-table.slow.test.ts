@@ -12,6 +12,7 @@ type Situation = (sim: Simulation) => Promise<void>
 
 /** In seconds. */
 const SESSION_TIMEOUTS = [10, 20, 30, 40]
+const SEEDS = [1, 2, 3]
 const CLIENTS = ['ada', 'ben', 'cleo', 'dan', 'eve', 'finn']
 
 /** The bound of a session that may be lost, because the outage or the handshake is too long. */
@@ -25,8 +26,9 @@ const TABLE: [name: string, situation: Situation, bounds: number[]][] = [
   ['the leader loses power, and the election is slow', leaderFails('powerOff', 150), [4, 2, 2, 2]],
   ['the leader freezes, and the election is slow', leaderFails('pause', 150), [4, 2, 2, 2]],
   ['a host is off, and the leader is down for 1 s', outage(1000), [4, 2, 2, 2]],
-  ['a host is off, and the leader is down for 8 s', outage(8000), [4, 3, 3, 3]],
-  ['a host is off, and the leader is down for 16 s', outage(16_000), [LOST, 3, 3, 3]],
+  // Late in its session, a client waits a full share for the silent host, as Java's always does.
+  ['a host is off, and the leader is down for 8 s', outage(8000), [4, 5, 3, 3]],
+  ['a host is off, and the leader is down for 16 s', outage(16_000), [LOST, 8, 8, 3]],
   ['the link slows to 300 ms', slowLink(300), [2, 3, 3, 3]],
   ['the link slows to 500 ms', slowLink(500), [2, 3, 3, 3]],
   ['the link slows to 1 s', slowLink(1000), [LOST, 5, 5, 5]],
@@ -38,8 +40,11 @@ const TABLE: [name: string, situation: Situation, bounds: number[]][] = [
 describe('every client resumes its session in time', () => {
   test.each(TABLE)('if %s', async (_, situation, bounds) => {
     for (const [column, timeout] of SESSION_TIMEOUTS.entries()) {
-      const seconds = await timeToResume(situation, timeout * 1000)
-      expect.soft(seconds, `with a timeout of ${timeout} s`).toBeLessThanOrEqual(bounds[column]!)
+      for (const seed of SEEDS) {
+        const seconds = await timeToResume(situation, timeout * 1000, seed)
+        const cell = `timeout ${timeout} s, seed ${seed}`
+        expect.soft(seconds, cell).toBeLessThanOrEqual(bounds[column]!)
+      }
     }
   })
 })
@@ -99,7 +104,7 @@ function untilAllHaveMoved(sim: Simulation) {
 }
 
 /** The seconds until the last client has resumed, or `LOST` if any client has lost its session. */
-function timeToResume(situation: Situation, timeout: number) {
+function timeToResume(situation: Situation, timeout: number, seed: number) {
   const script = async (sim: Simulation) => {
     const clients = await connectClients(sim, timeout)
     await situation(sim)
@@ -112,7 +117,7 @@ function timeToResume(situation: Situation, timeout: number) {
   }
 
   // The tick is that of `conf/zoo_sample.cfg`.
-  return simulate(script, { tickTime: 2000, timeLimit: 600_000 })
+  return simulate(script, { seed, tickTime: 2000, timeLimit: 600_000 })
 }
 
 /** Two clients begin at each server. They begin at different times, so their pings differ too. */
