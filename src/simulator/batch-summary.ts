@@ -1,6 +1,6 @@
 /** The totals of many runs, as plain data, so that a batch can be interrupted and resumed. */
 import { ascending } from '../kernel/index.ts'
-import { EXTRA_FAULT_KINDS, FAULT_KINDS, type FaultKind } from './faults/fault.ts'
+import { EXTRA_FAULT_KINDS, FAULT_KINDS, type FaultKind, IDLE_FAULT_KINDS } from './faults/fault.ts'
 import { type RunResult, violations } from './run.ts'
 
 /** The results of a range of consecutive seeds. */
@@ -92,7 +92,7 @@ export function formatBatch(batch: BatchSummary): string[] {
     faults,
     marks,
   } = batch
-  const kinds = [...FAULT_KINDS, ...EXTRA_FAULT_KINDS]
+  const kinds = [...FAULT_KINDS, ...EXTRA_FAULT_KINDS, ...IDLE_FAULT_KINDS]
   const total = kinds.reduce((sum, kind) => sum + (faults[kind]?.count ?? 0), 0)
 
   return [

@@ -256,6 +256,15 @@ export class Ensemble {
     this.checkers = this.checkers.filter((checker) => checker instanceof NoCrash)
   }
 
+  /**
+   * Declares that all servers are stopped, and have been given the same data. The checkers take that
+   * data as the start of a new history.
+   */
+  rebuilt(hasEpochFiles: boolean): void {
+    const fact = { kind: 'rebuilt', hasEpochFiles } as const
+    for (const { name } of this.members) this.notify({ at: this.world.now, host: name, fact })
+  }
+
   /** Stops further reconfigurations. */
   dismissAdministrator(): void {
     if (this.administrator !== null) this.world.crash(ADMINISTRATOR, 'kill')

@@ -73,6 +73,9 @@
  * **A checker sees only what the load does.** So the clients of `npm run simulate` also contend for
  * a few nested znodes ({@link ContendedRequests}), with the habits of other client libraries.
  *
+ * **Load also hides bugs**, because the next write frees a server that is stuck. So some worlds are
+ * idle ({@link IDLE}), and in some an operator replaces the data ({@link REBUILT}).
+ *
  * **When a guarantee is violated**, the run is shrunk for as long as the violation remains
  * ({@link shrinkRun}): less load, an earlier end, fewer and shorter faults. What is left is what
  * the bug needs. Faults have their own random source, so a shorter list of faults changes nothing

@@ -3,7 +3,7 @@ import { Prng } from '../kernel/index.ts'
 import { type EnsembleOptions, ensembleOptions } from './ensemble.ts'
 import { CATCHING_UP, EXPIRING, JOINING, SNAPSHOTTING } from './faults/benign.ts'
 import { WORSE_FAULT_KINDS } from './faults/fault.ts'
-import { LONG_RUN, RESTORING, SHORT_OF_MEMORY } from './faults/special-worlds.ts'
+import { IDLE, LONG_RUN, REBUILT, RESTORING, SHORT_OF_MEMORY } from './faults/special-worlds.ts'
 import { LOAD_FEATURES } from './workload/contended-requests.ts'
 import { CLIENT_LIBRARIES } from './workload/habits.ts'
 
@@ -46,8 +46,8 @@ export function variedOptions(
 /**
  * Draws the options of a worse world. Most of these add hanging disks, holes in files, damaged
  * files and SIGTERM to the requested faults. One in four has only benign faults and a heavy load,
- * to check that the ensemble stays responsive. A few have restores or little memory, or last much
- * longer.
+ * to check that the ensemble stays responsive. Some have restores, little memory, hardly any
+ * writes, or an operator who replaces the data. A few last much longer.
  */
 export function worseOptions(
   seed: bigint,
@@ -78,6 +78,8 @@ export function worseOptions(
       settings: { ...SHORT_OF_MEMORY.settings, ...settings },
     }
   }
+  if (percentile < 24) return { ...options, ...IDLE }
+  if (percentile < 30) return { ...options, ...REBUILT }
 
   const kinds = [...faults.kinds, ...WORSE_FAULT_KINDS]
   const holes = random.pick([0, 0.5])

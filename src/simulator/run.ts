@@ -20,6 +20,7 @@ import {
 import { type CreateServer, Ensemble, type EnsembleOptions, type Member } from './ensemble.ts'
 import type { Fault } from './faults/fault.ts'
 import { drawFaults, heal, planFaults } from './faults/schedule.ts'
+import { stuckWithoutWrites } from './quiet-ending.ts'
 import type { Operation } from './workload/history.ts'
 import { ListedWorkload, SHARED } from './workload/workload.ts'
 
@@ -109,6 +110,9 @@ export function conclude(
   const requests = history.operations.length
 
   heal(ensemble)
+  const isIdle = options.faults.kinds.includes('singleWrite')
+  const stuck = isIdle ? stuckWithoutWrites(ensemble, LIVENESS_BOUND) : []
+
   for (const { workload } of ensemble.load) workload.calm()
   const servedAgainAt = untilServing(ensemble)
   const allWrote = untilAllWrite(ensemble)
@@ -124,6 +128,7 @@ export function conclude(
     servers: ensemble.members.map(({ name }) => name),
     faults,
     healedAt,
+    stuck,
     servedAgainAt,
     loadEnded,
     servedAfterRestartAt,

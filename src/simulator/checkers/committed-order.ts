@@ -44,6 +44,11 @@ export class CommittedOrder implements Checker {
   private readonly copies = new Map<string, Copy>()
   /** Caches the result of {@link transactions}, which several checkers need. */
   private decoded: readonly Transaction[] | null = null
+  /**
+   * Only the history after this zxid is checked. It is null after a rebuild, until the first server
+   * has loaded the new data.
+   */
+  private base: Zxid | null = 0n
   violation: Verdict | null = null
 
   observe({ at, host, fact }: Observed): void {
@@ -52,10 +57,16 @@ export class CommittedOrder implements Checker {
     this.decoded = null
 
     switch (fact.kind) {
+      case 'rebuilt':
+        this.copies.delete(host)
+        this.committed.length = 0
+        this.base = null
+        break
       case 'elected':
         copy.leader = `s${fact.leader}`
         break
       case 'appended':
+        if (this.isInBase(fact.zxid)) break
         this.checkContent(fact.zxid, fact.bytes, place)
         this.append(copy, fact.zxid, place)
         break
@@ -63,9 +74,11 @@ export class CommittedOrder implements Checker {
         this.cut(copy, fact.zxid)
         break
       case 'restored':
+        this.base ??= fact.zxid
         this.restore(copy, fact.zxid, fact.from, place)
         break
       case 'applied':
+        if (this.isInBase(fact.zxid)) break
         this.checkContent(fact.zxid, fact.bytes, place)
         this.apply(copy, fact.zxid, place)
         break
@@ -114,6 +127,10 @@ export class CommittedOrder implements Checker {
     return [...this.decoded]
   }
 
+  private isInBase(zxid: Zxid): boolean {
+    return this.base !== null && zxid <= this.base
+  }
+
   private append(copy: Copy, zxid: Zxid, place: Place): void {
     const last = copy.log.at(-1) ?? 0n
     if (zxid > last) copy.log.push(zxid)
@@ -132,7 +149,8 @@ export class CommittedOrder implements Checker {
    */
   private restore(copy: Copy, zxid: Zxid, from: 'disk' | 'leader', place: Place): void {
     const upTo = (log: readonly Zxid[]) => log.filter((other) => other <= zxid)
-    const endsHere = (log: readonly Zxid[]) => (log.at(-1) ?? 0n) === zxid || counterOf(zxid) === 0n
+    const endsHere = (log: readonly Zxid[]) =>
+      log.at(-1) === zxid || counterOf(zxid) === 0n || this.isInBase(zxid)
 
     if (from === 'leader') {
       copy.former = copy.log

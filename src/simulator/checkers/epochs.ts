@@ -22,6 +22,12 @@ export class Epochs implements Checker {
   violation: Verdict | null = null
 
   observe({ at, host, fact }: Observed): void {
+    if (fact.kind === 'rebuilt') {
+      this.current.delete(host)
+      // Only the epoch files keep a rebuilt ensemble from using an epoch again.
+      if (!fact.hasEpochFiles) this.leaders.clear()
+    }
+
     if (fact.kind !== 'established' && fact.kind !== 'epochWritten' && fact.kind !== 'ended') return
     const place = `${host} at ${at.toFixed(1)} ms`
 

@@ -53,6 +53,13 @@ export function checkersFor(ensemble: Ensemble): Checker[] {
   // A restore takes back acknowledged writes on purpose, which the other guarantees forbid.
   if (faults.kinds.includes('restore'))
     return [new NoCrash(), new Restores(ensemble), new Liveness(), new CleanShutdown()]
+
+  // So does a rebuild. But it stops all servers, so their history can be checked from there on.
+  if (faults.kinds.includes('rebuild')) {
+    const order = new CommittedOrder()
+    return [new NoCrash(), order, new Epochs(), new Membership(order), new Liveness()]
+  }
+
   const checkers = [
     ...allCheckers(ensemble.members),
     new KeptHistory(ensemble),

@@ -6,7 +6,7 @@ import { formatOperation, type History, type Operation } from '../workload/histo
 
 const MAX_EVIDENCE = 8
 
-/** An observation with its host and time. The world itself adds the last four kinds. */
+/** An observation with its host and time. The world itself adds the last five kinds. */
 export interface Observed {
   readonly at: Millis
   readonly host: string
@@ -15,6 +15,7 @@ export interface Observed {
     | { readonly kind: 'started' }
     | { readonly kind: 'ended' }
     | { readonly kind: 'toldToStop' }
+    | { readonly kind: 'rebuilt'; readonly hasEpochFiles: boolean }
     | { readonly kind: 'threw'; readonly error: unknown }
 }
 
@@ -66,6 +67,8 @@ export interface FinishedRun {
    */
   readonly healedAt: Millis
   readonly servedAgainAt: Millis | null
+  /** In an idle world, the servers that did not serve before any client wrote again. */
+  readonly stuck?: readonly string[]
   /**
    * Whether every client could then write and finish its work, and all but the first could close
    * their sessions.

@@ -15,6 +15,19 @@ import type { Outage, TrailingGarbage } from '../world/disk.ts'
 export type Victim = string
 export const LEADER: Victim = 'leader'
 
+/**
+ * The data that all servers get in a rebuild: none, the last backup without or with epoch files,
+ * another ensemble's backup, or the folder of one server that has survived.
+ */
+export const REBUILD_SOURCES = [
+  'nothing',
+  'backup',
+  'backupAndEpochs',
+  'foreignBackup',
+  'survivor',
+] as const
+export type RebuildSource = (typeof REBUILD_SOURCES)[number]
+
 interface Span {
   /** The start and the duration. Instantaneous faults ignore the duration. */
   readonly at: Millis
@@ -90,6 +103,19 @@ export type Fault = Span &
       }
     /** An operator sends this server a backup of its own database. */
     | { readonly kind: 'restore'; readonly server: Victim }
+    /** An operator asks this server for a backup. */
+    | { readonly kind: 'backup'; readonly server: Victim }
+    /** An operator empties this server, so that the leader sends it the data. */
+    | { readonly kind: 'empty'; readonly server: Victim }
+    /**
+     * An operator stops all servers and replaces their data. They have all started again when the
+     * fault ends. `server` is the survivor, if there is one.
+     */
+    | { readonly kind: 'rebuild'; readonly server: Victim; readonly from: RebuildSource }
+    /** A new client writes once on this server, and is gone when the fault ends. */
+    | { readonly kind: 'singleWrite'; readonly server: Victim }
+    /** Later faults are skipped until all servers serve, so that none frees a stuck server. */
+    | { readonly kind: 'quiet' }
     /** A client sends this many reads at once, and reads no reply. */
     | { readonly kind: 'flood'; readonly server: Victim; readonly reads: number }
     /** The followers get a proposal of a type that they do not know. */
@@ -136,6 +162,15 @@ export const EXTRA_FAULT_KINDS: readonly FaultKind[] = [
   'restore',
   'flood',
   'unknownProposal',
+]
+
+/** The kinds that only worlds without a load have. The manual tells operators to stop clients. */
+export const IDLE_FAULT_KINDS: readonly FaultKind[] = [
+  'backup',
+  'empty',
+  'rebuild',
+  'singleWrite',
+  'quiet',
 ]
 
 /** How often faults happen, and which. */

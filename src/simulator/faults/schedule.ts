@@ -5,9 +5,11 @@ import { DAMAGES } from '../world/damage.ts'
 import type { Outage } from '../world/disk.ts'
 import { flood, proposeUnknown } from './bad-input.ts'
 import { drawBenign, FOLLOWER } from './benign.ts'
-import { type Fault, type FaultKind, LEADER, type Victim } from './fault.ts'
+import { type Fault, type FaultKind, LEADER, REBUILD_SOURCES, type Victim } from './fault.ts'
 import { move } from './move.ts'
+import { Operator } from './operator.ts'
 import { emptyWithdrawnServers, restoreBackup } from './restore.ts'
+import { faultsDuringWrite, writeOnce } from './single-write.ts'
 
 /**
  * Draws the faults of a run, in the order of time. The first comes after the first election has had
@@ -29,6 +31,7 @@ export function drawFaults({ options, members, faultRandom: random }: Ensemble):
     const fault = draw(random.pick(kinds), at, names, others, random)
     faults.push(fault, ...(fault.kind === 'hang' ? correlatedFaults(fault, random) : []))
     if (fault.kind === 'damage') faults.push(...readersOfDamage(fault, names, random))
+    if (fault.kind === 'singleWrite') faults.push(...faultsDuringWrite(fault, names, random))
   }
   return faults.sort((a, b) => a.at - b.at)
 }
@@ -88,9 +91,15 @@ function drawChange(at: Millis, names: readonly string[], server: Victim, random
 export function planFaults(ensemble: Ensemble, faults: readonly Fault[]): void {
   const { world } = ensemble
   if (faults.some(({ kind }) => kind === 'restore')) emptyWithdrawnServers(ensemble)
+
+  const operator = new Operator(ensemble)
+  let isQuiet = false
   for (const fault of faults) {
     world.plan(fault.at, () => {
-      const undo = begin(ensemble, fault)
+      isQuiet = (isQuiet || fault.kind === 'quiet') && !ensemble.isWhole()
+      if (isQuiet) return
+
+      const undo = begin(ensemble, operator, fault)
       if (undo !== null) world.plan(fault.at + fault.lasts, undo)
     })
   }
@@ -201,9 +210,16 @@ function draw(
     case 'reconfig':
       return drawChange(at, names, victim(), random)
     case 'restore':
+    case 'backup':
+    case 'empty':
       return { kind, at, lasts: 0, server: victim() }
+    case 'rebuild':
+      return { kind, ...span, server: victim(), from: random.pick(REBUILD_SOURCES) }
+    case 'singleWrite':
+      return { kind, at, lasts: 1000, server: LEADER }
     case 'flood':
       return { kind, ...span, server: victim(), reads: 1 + random.below(600) }
+    case 'quiet':
     case 'unknownProposal':
       return { kind, at, lasts: 0 }
     case 'move':
@@ -214,7 +230,7 @@ function draw(
 }
 
 /** Injects a fault. Returns a function that ends it, or null if there is nothing to end. */
-function begin(ensemble: Ensemble, fault: Fault): (() => void) | null {
+function begin(ensemble: Ensemble, operator: Operator, fault: Fault): (() => void) | null {
   const { world } = ensemble
   const server = 'server' in fault ? resolve(ensemble, fault.server) : ''
   if (server === null) return null
@@ -284,6 +300,19 @@ function begin(ensemble: Ensemble, fault: Fault): (() => void) | null {
       return null
     case 'restore':
       restoreBackup(ensemble, ensemble.member(server)!)
+      return null
+    case 'backup':
+      operator.backUp(ensemble.member(server)!)
+      return null
+    case 'empty':
+      operator.empty(ensemble.member(server)!)
+      return null
+    case 'rebuild':
+      operator.rebuild(ensemble.member(server)!, fault)
+      return null
+    case 'singleWrite':
+      return writeOnce(ensemble, ensemble.member(server)!)
+    case 'quiet':
       return null
     case 'flood':
       return flood(ensemble, ensemble.member(server)!, fault.reads)

@@ -1,4 +1,4 @@
-/** Worlds for what ordinary runs never reach: restores, a tight memory budget, and a long life. */
+/** Worlds for what ordinary runs never reach, such as restores, idleness and a long life. */
 
 /**
  * Operators restore backups on any server, while disks are slow enough for the others to hold
@@ -17,6 +17,39 @@ export const SHORT_OF_MEMORY = {
   pace: { thinkMax: 20, restMax: 1000 },
   dataMax: 12_000,
   settings: { backlogLimit: 8000 },
+} as const
+
+/**
+ * Clients seldom write, so most epochs have no transaction. With five servers, two can log a write
+ * that is never committed.
+ */
+export const IDLE = {
+  servers: 5,
+  clients: 0,
+  faults: {
+    kinds: ['singleWrite', 'empty', 'empty', 'blackout', 'quiet', 'quiet', 'quiet'],
+    interval: 400,
+  },
+} as const
+
+/** Operators change the members, and set the ensemble up again with older data or with none. */
+export const REBUILT = {
+  servers: 5,
+  clients: 0,
+  faults: {
+    kinds: [
+      'rebuild',
+      'backup',
+      'empty',
+      'reconfig',
+      'reconfig',
+      'singleWrite',
+      'crash',
+      'blackout',
+      'partition',
+    ],
+    interval: 1500,
+  },
 } as const
 
 /** A long run lasts this many times as long as the others. */

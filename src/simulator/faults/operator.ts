@@ -1,0 +1,152 @@
+/** An operator who follows `docs/backup.md` and `docs/recovery.md`. */
+import {
+  ascending,
+  type Epoch,
+  epochOf,
+  fromUtf8,
+  makeZxid,
+  utf8,
+  type Zxid,
+} from '../../kernel/index.ts'
+import type { Peer } from '../../peer/index.ts'
+import { SnapshotSerializer, snapshotFile, ZKDatabase } from '../../storage/index.ts'
+import type { Ensemble, Member } from '../ensemble.ts'
+import type { Fault, RebuildSource } from './fault.ts'
+
+/** The contents of a server's data files, by name. */
+type Folder = Map<string, Uint8Array>
+
+interface Backup {
+  readonly zxid: Zxid
+  readonly bytes: Uint8Array
+}
+
+const ACCEPTED_EPOCH = 'snap/acceptedEpoch'
+/** The lost servers may have begun epochs that a survivor has missed. */
+const SURVIVOR_LEAD = 100n
+
+export class Operator {
+  private readonly ensemble: Ensemble
+  private lastBackup: Backup | null = null
+
+  constructor(ensemble: Ensemble) {
+    this.ensemble = ensemble
+  }
+
+  /** Makes a backup, if this server serves. */
+  backUp({ server, serving }: Member): void {
+    if (serving !== null) this.lastBackup = backupOf((server as Peer).database.clone())
+  }
+
+  /**
+   * Empties a server, so that the leader sends it the data. An emptied voter can lose a write that
+   * only a bare quorum has, so the operator does this only while no server lags behind.
+   */
+  empty({ name }: Member): void {
+    const { world } = this.ensemble
+    if (!this.areAllInSync()) return
+
+    world.crash(name, 'kill')
+    world.diskOf(name).wipe()
+    world.start(name)
+  }
+
+  /** Stops all servers, gives each the same folder, and starts them in any order. */
+  rebuild(survivor: Member, { from, lasts }: Extract<Fault, { kind: 'rebuild' }>): void {
+    const { world, members, random } = this.ensemble
+    for (const { name } of members) world.crash(name, 'kill')
+
+    const folder = this.prepareFolder(from, survivor)
+    for (const { name } of members) {
+      const disk = world.diskOf(name)
+      disk.wipe()
+      for (const [file, bytes] of folder) disk.plant(file, bytes.slice())
+    }
+    if (from === 'survivor') this.copyMembers(survivor)
+    this.ensemble.rebuilt(folder.has(ACCEPTED_EPOCH))
+
+    for (const { name } of members)
+      world.plan(world.now + random.below(lasts), () => world.start(name))
+  }
+
+  private areAllInSync(): boolean {
+    const { ensemble } = this
+    const leader = ensemble.leader()
+    if (leader === null || !ensemble.isWhole()) return false
+    if ((leader.server as Peer).describe().lists.proposals().length > 0) return false
+
+    // Until an epoch's first write, some servers are at its start, and others at an earlier write.
+    const start = makeZxid(leader.serving!.epoch, 0n)
+    if (leader.lastZxid === start) return true
+    return ensemble.members.every(({ lastZxid }) => lastZxid === leader.lastZxid)
+  }
+
+  private prepareFolder(from: RebuildSource, survivor: Member): Folder {
+    const backup = this.lastBackup
+    if (from === 'survivor') return withRaisedEpoch(this.folderOf(survivor))
+    if (from === 'foreignBackup') return folderWith(this.foreignBackup())
+    if (from === 'nothing' || backup === null) return new Map()
+    if (from === 'backup') return folderWith(backup)
+    return new Map([...folderWith(backup), ...this.epochFilesFor(backup)])
+  }
+
+  /** The epoch files with the highest acceptedEpoch; none if they are older than the backup. */
+  private epochFilesFor({ zxid }: Backup): Folder {
+    const folders = this.ensemble.members.map((member) => this.folderOf(member))
+    folders.sort((a, b) => ascending(acceptedEpochIn(a), acceptedEpochIn(b)))
+    const highest = folders.at(-1)!
+
+    if (acceptedEpochIn(highest) < epochOf(zxid)) return new Map()
+    return new Map([...highest].filter(([file]) => file.endsWith('Epoch')))
+  }
+
+  /** The backup of an ensemble on other hosts, whose last transaction has changed its members. */
+  private foreignBackup(): Backup {
+    const zxid = makeZxid(BigInt(1 + this.ensemble.random.below(20)), 1n)
+    const servers = [1, 2, 3].map((sid) => `server.${sid}=other${sid}.invalid:2888:3888`)
+    const configuration = [...servers, `version=${zxid.toString(16)}`].join('\n')
+
+    const database = new ZKDatabase()
+    database.tree.setConfigData(utf8(configuration), zxid, 0n)
+    database.lastProcessedZxid = zxid
+    return backupOf(database)
+  }
+
+  /** Each other server gets the survivor's dynamic file, or only its lines without the version. */
+  private copyMembers(survivor: Member): void {
+    const { members, random } = this.ensemble
+    if (survivor.written === null) return
+
+    const file = survivor.written.configuration
+    const lines = file.replace(/version=.*/, 'version=0')
+    for (const member of members) {
+      if (member === survivor) continue
+      member.written = { kind: 'configure', configuration: random.pick([file, lines]), next: null }
+    }
+  }
+
+  private folderOf({ name }: Member): Folder {
+    const disk = this.ensemble.world.diskOf(name)
+    return new Map(disk.list().map((file) => [file.name, disk.peek(file.name)!]))
+  }
+}
+
+function backupOf(database: ZKDatabase): Backup {
+  const serializer = new SnapshotSerializer(database, 'file', Number.POSITIVE_INFINITY)
+  return { zxid: database.lastProcessedZxid, bytes: serializer.next()! }
+}
+
+function folderWith({ zxid, bytes }: Backup): Folder {
+  return new Map([[snapshotFile(zxid), bytes]])
+}
+
+function withRaisedEpoch(folder: Folder): Folder {
+  if (!folder.has(ACCEPTED_EPOCH)) return folder
+  return folder.set(ACCEPTED_EPOCH, utf8(String(acceptedEpochIn(folder) + SURVIVOR_LEAD)))
+}
+
+/** -1 if the file is missing. */
+function acceptedEpochIn(folder: Folder): Epoch {
+  const bytes = folder.get(ACCEPTED_EPOCH)
+  return bytes === undefined ? -1n : BigInt(fromUtf8(bytes))
+}
