@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { utf8 } from '../../src/kernel/index.ts'
-import { createPeer } from '../../src/peer/index.ts'
+import { createPeer, type Peer } from '../../src/peer/index.ts'
 import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
-import type { ZKDatabase } from '../../src/tree/index.ts'
 import { databaseAt, logUp, wholeSnapshot } from '../storage/support.ts'
 import { MemoryDisk } from '../support/memory-disk.ts'
 
@@ -14,6 +13,16 @@ function filesOf(zxid: bigint, logged: bigint): MemoryDisk {
   disk.put(`snap/snapshot.${zxid.toString(16)}`, wholeSnapshot(database))
   if (logged > 0n) logUp(disk, zxid + 1n, zxid + logged)
   return disk
+}
+
+function plant({ world }: Ensemble, { name }: Member, files: MemoryDisk, epoch: string): void {
+  const disk = world.diskOf(name)
+  for (const file of files.names()) disk.plant(file, files.get(file) as Uint8Array)
+  for (const file of ['currentEpoch', 'acceptedEpoch']) disk.plant(`snap/${file}`, utf8(epoch))
+}
+
+function hashOf({ server }: Member) {
+  return (server as Peer).database.hash()
 }
 
 describe('a follower that cannot carry out a TRUNC', () => {
@@ -28,15 +37,9 @@ describe('a follower that cannot carry out a TRUNC', () => {
         const { world } = ensemble
         const [s1, s2, s3] = ensemble.members as [Member, Member, Member]
         ensemble.allowDamage()
-        const plant = ({ name }: Member, disk: MemoryDisk, epoch: string) => {
-          for (const file of disk.names())
-            world.diskOf(name).plant(file, disk.get(file) as Uint8Array)
-          for (const file of ['currentEpoch', 'acceptedEpoch'])
-            world.diskOf(name).plant(`snap/${file}`, utf8(epoch))
-        }
         // What the first server has was never committed: a quorum has been in epoch 3 without it.
-        plant(s1, files, '2')
-        for (const each of [s2, s3]) plant(each, filesOf(0x100000003n, 2n), '3')
+        plant(ensemble, s1, files, '2')
+        for (const each of [s2, s3]) plant(ensemble, each, filesOf(0x100000003n, 2n), '3')
         const members = company === 'alone with the leader' ? [s1, s3] : [s2, s3, s1]
         for (const { name } of members) {
           world.start(name)
@@ -47,11 +50,29 @@ describe('a follower that cannot carry out a TRUNC', () => {
         ).toBe(true)
         expect(world.marks.get('trunc-received')).toBeGreaterThan(0)
         expect(world.endings).toEqual([])
-        const hashes = members.map(({ server }) =>
-          (server as unknown as { database: ZKDatabase }).database.hash(),
-        )
-        expect(new Set(hashes).size).toBe(1)
+        expect(new Set(members.map(hashOf)).size).toBe(1)
       })
     }
   }
+})
+
+it('a follower that cannot carry out a TRUNC joins a leader that never gets a write', () => {
+  const ensemble = new Ensemble(ensembleOptions(1n, { clients: 0 }), createPeer)
+  const { world } = ensemble
+  const [s1, s2, s3] = ensemble.members as [Member, Member, Member]
+  ensemble.allowDamage()
+
+  // The first server has a snapshot of the start of epoch 2, and a write that was never committed.
+  // The others begin epoch 3, whose start is the leader's position for as long as no client writes.
+  plant(ensemble, s1, filesOf(0x200000000n, 1n), '2')
+  for (const member of [s2, s3]) {
+    plant(ensemble, member, filesOf(0x100000003n, 2n), '2')
+    world.start(member.name)
+  }
+  world.runWhile(() => ensemble.leader() === null, 60_000)
+  world.start(s1.name)
+
+  expect(world.runWhile(() => !ensemble.isWhole(), 60_000)).toBe(true)
+  expect(world.marks.get('trunc-received')).toBeGreaterThan(0)
+  expect(hashOf(s1)).toBe(hashOf(s2))
 })
