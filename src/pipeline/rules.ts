@@ -28,6 +28,8 @@ export interface ChangingEnsemble {
   readonly fewestVoters: number
   /** Whether a quorum of this configuration is connected and in sync. */
   hasQuorum(configuration: EnsembleConfiguration): boolean
+  /** Logs the reason of a refusal that its error code does not explain. */
+  warn(message: string): void
 }
 
 /** Looks up the identities of this server's clients. */

@@ -34,7 +34,6 @@ import type { ClientPort } from '../clients/client-port.ts'
 import { FrameDecoder } from '../frames.ts'
 import { MessageTracker } from '../report/message-tracker.ts'
 import { ageOf } from '../report/metrics.ts'
-import type { PeerSettings } from '../settings.ts'
 import { backlogLimitOf, LearnerBacklogs, LogBacklog } from './backlogs.ts'
 import type { QuorumPorts } from './ensemble.ts'
 import { HeldRequests } from './held-requests.ts'
@@ -497,7 +496,7 @@ export class Leading extends Role implements PipelineRouter {
       this.clients,
       this,
       now,
-      changing(this.machine, this.server.settings),
+      changing(this.machine, this.server),
     )
     this.sessions = expirer
     this.pipeline = pipeline
@@ -509,7 +508,7 @@ export class Leading extends Role implements PipelineRouter {
 }
 
 /** The live view of the ensemble against which the pipeline checks a reconfig request. */
-function changing(machine: LeaderState, { reconfiguration }: PeerSettings): ChangingEnsemble {
+function changing(machine: LeaderState, { settings, out }: Server): ChangingEnsemble {
   return {
     get configuration() {
       return machine.settings.configuration
@@ -517,7 +516,8 @@ function changing(machine: LeaderState, { reconfiguration }: PeerSettings): Chan
     get isChanging() {
       return machine.next !== null
     },
-    fewestVoters: reconfiguration?.fewestVoters ?? 2,
+    fewestVoters: settings.reconfiguration?.fewestVoters ?? 2,
     hasQuorum: (configuration) => isQuorumSynced(machine, configuration),
+    warn: (message) => out.push({ kind: 'log', level: 'warn', message }),
   }
 }
