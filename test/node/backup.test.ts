@@ -153,6 +153,36 @@ it.each([
   expect(retry.status, 'a refused restore does not count for the rate limit').toBe(200)
 })
 
+it('is not restored with a TTL znode by a server that could not start with it', async () => {
+  const source = await start('extendedTypesEnabled=true')
+  await source.zk.create('/ttl', { mode: 'PERSISTENT_WITH_TTL', ttl: 3_600_000 })
+  const bytes = new Uint8Array(await (await source.ask('snapshot')).arrayBuffer())
+
+  const without = await start('admin.restore.enabled=true')
+  await without.zk.create('/kept')
+  const refused = await without.ask('restore', undefined, bytes)
+  expect(refused.status).toBe(400)
+  expect(await refused.text()).toMatch(/\/ttl has a time to live.* extendedTypesEnabled=true/)
+  expect((await without.zk.exists('/kept')).stat).not.toBeNull()
+
+  const able = await start('admin.restore.enabled=true\nextendedTypesEnabled=true')
+  expect((await able.ask('restore', undefined, bytes)).status).toBe(200)
+})
+
+// Its database may hold a write that was never committed, and the backup would stay as a snapshot.
+it('is not made by a read-only server', async () => {
+  const [port = 0, admin = 0, ...ports] = await freePorts(8)
+  const members = [1, 2, 3].map((sid) => `server.${sid}=127.0.0.1:${ports.pop()}:${ports.pop()}`)
+  const lines = ['admin.serverAddress=127.0.0.1', `admin.serverPort=${admin}`, ...members]
+  const server = await startHere(1, port, lines, { flags: '-Dreadonlymode.enabled=true' })
+  onTestFinished(() => endHere(server))
+  expect(await serveHere([server])).toEqual(['read-only'])
+
+  const headers = { authorization: 'digest root:secret' }
+  const answer = await fetch(`http://127.0.0.1:${admin}/commands/snapshot`, { headers })
+  expect(answer.status).toBe(503)
+})
+
 /**
  * Requests a backup whose chunks come from `next`. Returns the response, and whether the backup was
  * closed.
