@@ -125,6 +125,12 @@ export function snapshotFiles(files: readonly DiskFile[]): NamedFile[] {
   return named(files, 'snap/snapshot.')
 }
 
+/** The files whose names begin like that of a log or a snapshot, but have no zxid. */
+export function misnamedFiles(files: readonly DiskFile[]): DiskFile[] {
+  const valid = new Set([...logFiles(files), ...snapshotFiles(files)].map(({ name }) => name))
+  return files.filter(({ name }) => /^\w+\/(log|snapshot)/.test(name) && !valid.has(name))
+}
+
 /** Source: `Util.getZxidFromName`, `Util.sortDataDir`. */
 function named(files: readonly DiskFile[], prefix: string): NamedFile[] {
   const found: NamedFile[] = []

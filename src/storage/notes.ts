@@ -55,6 +55,14 @@ export function unfinishedSnapshotDeleted(file: string): Warning {
   return { ...note('unfinished-snapshot-deleted', text, 'ZOOKEEPER-2872'), level: 'info' }
 }
 
+export const misnamedFileIgnored = (file: string) =>
+  warning(
+    'misnamed-file-ignored',
+    `${file} is ignored: a snapshot or a log is named like snapshot.1a or log.1b, with its zxid. ` +
+      'If this file holds your data, stop the server and see docs/backup.md. Otherwise move it away.',
+    'Util.getZxidFromName',
+  )
+
 export const unwrittenLogDeleted = (file: string) =>
   warning(
     'unwritten-log-deleted',

@@ -5,7 +5,7 @@
 import { assert, fromUtf8, type Machine, unreachable } from '../kernel/index.ts'
 import { finish } from './after-replay.ts'
 import type { DiskFile, DiskResult } from './disk.ts'
-import { isUnfinishedSnapshot, snapshotFiles } from './file-names.ts'
+import { isUnfinishedSnapshot, misnamedFiles, snapshotFiles } from './file-names.ts'
 import { onSnapshotChunk, onSnapshotTail, tryNextSnapshot } from './load-snapshot.ts'
 import * as notes from './notes.ts'
 import {
@@ -87,9 +87,10 @@ function onListing(state: RecoveryState, files: readonly DiskFile[]): RecoveryEf
   if (files.some(({ name }) => name.startsWith('snap/log.')))
     return fail(state, 'Snapshot directory has log files', checkFolders)
 
+  const warnings = misnamedFiles(files).map(({ name }) => notes.misnamedFileIgnored(name))
   const deletions = files.filter(({ name }) => isUnfinishedSnapshot(name)).flatMap(deleteUnfinished)
   state.candidates = snapshotFiles(files).slice(-100)
-  return [...deletions, ...readNextEpoch(state, 0)]
+  return [...warnings, ...deletions, ...readNextEpoch(state, 0)]
 }
 
 function deleteUnfinished({ name: file }: DiskFile): RecoveryEffect[] {

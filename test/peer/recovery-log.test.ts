@@ -44,6 +44,17 @@ it('warns of a truncated log and of a skipped snapshot', () => {
   ])
 })
 
+it('warns of files that look like snapshots or logs, but have no zxid in their names', () => {
+  const misnamed = ['log/log.', 'snap/snapshot.', 'snap/snapshot.0x9', 'snap/snapshot_9']
+  const harmless = ['snap/discarded-1.snapshot.9', 'snap/notes.txt']
+  const server = serverWith((disk) => {
+    for (const file of [...misnamed, ...harmless]) disk.put(file, wholeSnapshot(databaseAt(9n)))
+  })
+
+  const warnings = logUntil(server, /snapshot_9/)
+  expect(warnings.map((line) => line.split(' is ignored')[0])).toEqual(misnamed)
+})
+
 it('names the gap and a remedy if a log is missing', () => {
   const server = serverWith((disk) => disk.perform({ kind: 'delete', file: 'log/log.4' }))
   expect(logUntil(server, /recovered/)).toEqual([
