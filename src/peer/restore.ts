@@ -64,7 +64,7 @@ export class Restore {
 
   /**
    * @param last the end of the present history
-   * @param hasEpochs whether the server is one of an ensemble
+   * @param hasEpochs whether the server has epoch files
    * @param adapt changes in the database what must not come from the backup, before it is written
    * to the disk
    */

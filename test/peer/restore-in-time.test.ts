@@ -1,9 +1,10 @@
 /** An operator restores a backup on one running server, which brings it to the others. */
 import { expect, test } from 'vitest'
-import type { Peer } from '../../src/peer/index.ts'
-import type { Ensemble, Member } from '../../src/simulator/index.ts'
+import { utf8 } from '../../src/kernel/index.ts'
+import { createPeer, type Peer } from '../../src/peer/index.ts'
+import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
 import { SnapshotSerializer } from '../../src/storage/index.ts'
-import { databaseAt } from '../storage/support.ts'
+import { databaseAt, wholeSnapshot } from '../storage/support.ts'
 import { wholeEnsemble } from '../support/hand-client.ts'
 
 /** What the store of a server is doing. */
@@ -107,5 +108,31 @@ test.each(['receiving', 'installing'])(
     expect(world.runWhile(() => !ensemble.isWhole(), 60_000)).toBe(true)
     for (const { server } of members)
       expect((server as unknown as Peer).database.tree.getNode('/n50')).toBeDefined()
+  },
+)
+
+// Idle epochs leave no transaction, so the epoch files can be ahead of the last zxid.
+test.each([0n, 500n])(
+  'a former member of epoch %i restores standalone, and grows again',
+  (promised) => {
+    const alone = new Ensemble(ensembleOptions(1n, { servers: 1, clients: 0 }), createPeer)
+    const [member] = alone.members as [Member]
+    const disk = alone.world.diskOf(member.name)
+    disk.plant('snap/snapshot.0', wholeSnapshot(databaseAt(0n)))
+    disk.plant('snap/currentEpoch', utf8(String(promised)))
+    disk.plant('snap/acceptedEpoch', utf8(String(promised)))
+    alone.start()
+    alone.world.runWhile(() => !alone.isWhole(), 60_000)
+    expect(restoreSlowly(alone, member, 0)).toBe('inForce')
+
+    const grown = new Ensemble(ensembleOptions(1n, { clients: 0 }), createPeer)
+    grown.allowDamage()
+    for (const { name } of grown.members)
+      for (const file of disk.list())
+        grown.world.diskOf(name).plant(file.name, disk.peek(file.name)!)
+    grown.start()
+
+    expectBackupEverywhere(grown)
+    expect(grown.leader()!.serving!.epoch).toBeGreaterThan(promised)
   },
 )
