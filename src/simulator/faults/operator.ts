@@ -22,8 +22,8 @@ interface Backup {
 }
 
 const ACCEPTED_EPOCH = 'snap/acceptedEpoch'
-/** The lost servers may have begun epochs that a survivor has missed. */
-const SURVIVOR_LEAD = 100n
+/** Added to acceptedEpoch, because lost servers may have begun later epochs. */
+const EPOCH_LEAD = 100n
 
 export class Operator {
   private readonly ensemble: Ensemble
@@ -56,7 +56,7 @@ export class Operator {
     const { world, members, random } = this.ensemble
     for (const { name } of members) world.crash(name, 'kill')
 
-    const folder = this.prepareFolder(from, survivor)
+    const folder = withRaisedEpoch(this.prepareFolder(from, survivor))
     for (const { name } of members) {
       const disk = world.diskOf(name)
       disk.wipe()
@@ -83,21 +83,21 @@ export class Operator {
 
   private prepareFolder(from: RebuildSource, survivor: Member): Folder {
     const backup = this.lastBackup
-    if (from === 'survivor') return withRaisedEpoch(this.folderOf(survivor))
+    if (from === 'survivor') return this.folderOf(survivor)
     if (from === 'foreignBackup') return folderWith(this.foreignBackup())
     if (from === 'nothing' || backup === null) return new Map()
     if (from === 'backup') return folderWith(backup)
     return new Map([...folderWith(backup), ...this.epochFilesFor(backup)])
   }
 
-  /** The epoch files with the highest acceptedEpoch; none if they are older than the backup. */
+  /** The epoch files of the server with the highest acceptedEpoch, unless older than the backup. */
   private epochFilesFor({ zxid }: Backup): Folder {
     const folders = this.ensemble.members.map((member) => this.folderOf(member))
     folders.sort((a, b) => ascending(acceptedEpochIn(a), acceptedEpochIn(b)))
     const highest = folders.at(-1)!
 
-    if (acceptedEpochIn(highest) < epochOf(zxid)) return new Map()
-    return new Map([...highest].filter(([file]) => file.endsWith('Epoch')))
+    const files = [...highest].filter(([file]) => file.endsWith('Epoch'))
+    return new Map(files.filter(([, bytes]) => BigInt(fromUtf8(bytes)) >= epochOf(zxid)))
   }
 
   /** The backup of an ensemble on other hosts, whose last transaction has changed its members. */
@@ -142,7 +142,7 @@ function folderWith({ zxid, bytes }: Backup): Folder {
 
 function withRaisedEpoch(folder: Folder): Folder {
   if (!folder.has(ACCEPTED_EPOCH)) return folder
-  return folder.set(ACCEPTED_EPOCH, utf8(String(acceptedEpochIn(folder) + SURVIVOR_LEAD)))
+  return folder.set(ACCEPTED_EPOCH, utf8(String(acceptedEpochIn(folder) + EPOCH_LEAD)))
 }
 
 /** -1 if the file is missing. */
