@@ -462,7 +462,7 @@ function settingsOf(
 }
 
 /** A restarted server uses the configuration that it persisted last. */
-function settingsAsWritten({ settings, written }: Member): PeerSettings {
+export function settingsAsWritten({ settings, written }: Member): PeerSettings {
   const { reconfiguration } = settings
   if (written === null || reconfiguration === undefined) return settings
   const next = written.next === null ? null : parseConfiguration(written.next)

@@ -3,8 +3,8 @@
  * faults, an idle ensemble must serve without any write, and in half of the runs with a bare quorum.
  */
 import type { Millis } from '../kernel/index.ts'
-import { type EnsembleConfiguration, parseConfiguration } from '../quorum/index.ts'
-import type { Ensemble, Member } from './ensemble.ts'
+import type { EnsembleConfiguration } from '../quorum/index.ts'
+import { type Ensemble, type Member, settingsAsWritten } from './ensemble.ts'
 
 /** Returns the servers that do not serve within `bound`. Afterwards, all servers run again. */
 export function stuckWithoutWrites(ensemble: Ensemble, bound: Millis): string[] {
@@ -44,7 +44,7 @@ function isQuorum({ members }: Ensemble, servers: readonly Member[]): boolean {
   return members.flatMap(configurationsOf).every(({ verifier }) => verifier.containsQuorum(sids))
 }
 
-function configurationsOf({ settings, written }: Member): EnsembleConfiguration[] {
-  if (written === null) return [settings.ensemble!]
-  return [written.configuration, written.next ?? written.configuration].map(parseConfiguration)
+function configurationsOf(member: Member): EnsembleConfiguration[] {
+  const { ensemble, reconfiguration } = settingsAsWritten(member)
+  return [ensemble, reconfiguration?.next ?? null].filter((known) => known !== null)
 }

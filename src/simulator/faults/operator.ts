@@ -9,8 +9,9 @@ import {
   type Zxid,
 } from '../../kernel/index.ts'
 import type { Peer } from '../../peer/index.ts'
+import { formatConfiguration } from '../../quorum/index.ts'
 import { SnapshotSerializer, snapshotFile, ZKDatabase } from '../../storage/index.ts'
-import type { Ensemble, Member } from '../ensemble.ts'
+import { type Ensemble, type Member, settingsAsWritten } from '../ensemble.ts'
 import type { Fault, RebuildSource } from './fault.ts'
 
 /** The contents of a server's data files, by name. */
@@ -62,7 +63,7 @@ export class Operator {
       disk.wipe()
       for (const [file, bytes] of folder) disk.plant(file, bytes.slice())
     }
-    if (from === 'survivor') this.copyMembers(survivor)
+    if (from !== 'nothing') this.copyMembers(from === 'survivor' ? [survivor] : members)
     this.ensemble.rebuilt(folder.has(ACCEPTED_EPOCH))
 
     for (const { name } of members)
@@ -112,16 +113,22 @@ export class Operator {
     return backupOf(database)
   }
 
-  /** Each other server gets the survivor's dynamic file, or only its lines without the version. */
-  private copyMembers(survivor: Member): void {
+  /**
+   * Gives every server the newest members that these hosts know. With different members, two groups
+   * could each elect a leader.
+   */
+  private copyMembers(hosts: readonly Member[]): void {
     const { members, random } = this.ensemble
-    if (survivor.written === null) return
+    const known = hosts.map((host) => settingsAsWritten(host).ensemble!)
+    const newest = known.toSorted((a, b) => ascending(a.version, b.version)).at(-1)!
 
-    const file = survivor.written.configuration
-    const lines = file.replace(/version=.*/, 'version=0')
     for (const member of members) {
-      if (member === survivor) continue
-      member.written = { kind: 'configure', configuration: random.pick([file, lines]), next: null }
+      // The operator copies the whole file, or only its lines, into zoo.cfg or into the former file.
+      const former = settingsAsWritten(member).ensemble!
+      const version = random.pick([newest.version, 0n, former.version])
+      const configuration = formatConfiguration({ ...newest, version })
+      const next = hosts.includes(member) ? (member.written?.next ?? null) : null
+      member.written = { kind: 'configure', configuration, next }
     }
   }
 
