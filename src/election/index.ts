@@ -33,7 +33,8 @@
  * two servers may each believe that they lead. It does not promise the best log either: a quorum
  * may decide just before the best server arrives. It only has to make both likely. The next phase,
  * discovery, gives each epoch to one leader only, and refuses a leader that is behind. Safety never
- * depends on the election, only progress does.
+ * depends on the election, only progress does. Even progress can fail: if the best server reaches
+ * less than a quorum, but its vote reaches a quorum through others, they keep electing it in vain.
  *
  * **While the members change**, a leader needs a quorum of the old members and a quorum of the new
  * ones. A server that is only in the new configuration is a candidate only in every fourth round
