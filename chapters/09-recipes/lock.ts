@@ -10,11 +10,13 @@ export async function lock(zk: ZooKeeper, parent: string) {
     const line = children.toSorted().map((name) => `${parent}/${name}`)
     const position = line.indexOf(mine.path)
     if (position === -1) throw new Error(`${mine.path} has been deleted`)
-    if (position === 0) return { token: mine.stat.czxid, unlock: () => zk.delete(mine.path) }
+    if (position === 0) break
 
     // The znode ahead may have gone since we read the list.
     const { stat, watch, unwatch } = await zk.exists(line[position - 1]!, { watch: true })
     if (stat !== null) await watch
     else unwatch()
   }
+
+  return { path: mine.path, token: mine.stat.czxid, unlock: () => zk.delete(mine.path) }
 }

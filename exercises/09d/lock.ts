@@ -10,7 +10,7 @@ interface Held {
 
 /** Resolves when this client holds the lock. */
 export async function lock(zk: ZooKeeper, parent: string): Promise<Held> {
-  const mine = await retryOnConnectionLoss(zk, () => join(zk, parent))
+  const mine = await join(zk, parent)
   await retryOnConnectionLoss(zk, () => waitForTurn(zk, parent, mine.path))
 
   const unlock = () => retryOnConnectionLoss(zk, () => leave(zk, mine.path))
@@ -19,15 +19,19 @@ export async function lock(zk: ZooKeeper, parent: string): Promise<Held> {
 
 /** Creates this client's znode at the end of the line. */
 async function join(zk: ZooKeeper, parent: string) {
-  // An earlier attempt may have created it. The session's id marks it, for one call at a time.
-  await zk.sync(parent)
-  const prefix = `${zk.state().sessionId}-`
-  const { children } = await zk.getChildren(parent)
-  const found = children.find((name) => name.startsWith(prefix))
-  if (found === undefined) return zk.create(`${parent}/${prefix}`, { mode: 'EPHEMERAL_SEQUENTIAL' })
+  // All attempts of this call share the mark. No other call has it, not even one of this client.
+  const mark = `${crypto.randomUUID()}-`
 
-  const path = `${parent}/${found}`
-  return { path, stat: (await zk.getData(path)).stat }
+  return retryOnConnectionLoss(zk, async () => {
+    // An earlier attempt may have created the znode.
+    await zk.sync(parent)
+    const { children } = await zk.getChildren(parent)
+    const found = children.find((name) => name.startsWith(mark))
+    if (found === undefined) return zk.create(`${parent}/${mark}`, { mode: 'EPHEMERAL_SEQUENTIAL' })
+
+    const path = `${parent}/${found}`
+    return { path, stat: (await zk.getData(path)).stat }
+  })
 }
 
 /** Resolves when the znode `mine` is the first in line. */

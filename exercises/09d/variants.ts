@@ -10,6 +10,8 @@ const LONG_HISTORY = 'a lock may have a long history, and many clients may die i
 const UNLOCK = 'retryOnConnectionLoss(zk, () => leave(zk, mine.path))'
 const WAIT = 'if (stat !== null) await watch\n    else unwatch()'
 
+const retried = (body: string) => `return retryOnConnectionLoss(zk, async () => {\n${body}\n})`
+
 export const wrong: readonly WrongSolution[] = [
   {
     name: 'sorts-whole-names',
@@ -51,7 +53,7 @@ export const wrong: readonly WrongSolution[] = [
     name: 'retries-the-create',
     tempts: 'CONNECTIONLOSS looks like a failure. But the create may have succeeded.',
     caughtBy: LOST_REPLY,
-    bodies: { join: exercise.draft.join },
+    bodies: { join: retried(exercise.draft.join) },
   },
   {
     name: 'second-delete-throws',
@@ -84,7 +86,7 @@ export const wrong: readonly WrongSolution[] = [
     bodies: {
       lock: `
 for (;;) {
-  const mine = await retryOnConnectionLoss(zk, () => join(zk, parent))
+  const mine = await join(zk, parent)
   const unlock = () => ${UNLOCK}
   try {
     await waitForTurn(zk, parent, mine.path)
@@ -142,32 +144,32 @@ for (;;) {
 export const right: readonly RightSolution[] = [
   {
     name: 'asks-for-the-owner',
-    how: 'Keep the plain names, and recognize your znode by the ephemeralOwner in its Stat.',
+    how: 'If no two tasks share a client: keep the plain names, and look for your ephemeralOwner.',
     bodies: {
-      join: `
+      join: retried(`
 await zk.sync(parent)
 for (const name of (await zk.getChildren(parent)).children) {
   const path = parent + '/' + name
   const { stat } = await zk.exists(path)
   if (stat?.ephemeralOwner === zk.state().sessionId) return { path, stat }
 }
-${exercise.draft.join}`,
+${exercise.draft.join}`),
       waitForTurn: exercise.draft.waitForTurn,
     },
   },
   {
     name: 'deletes-what-is-in-doubt',
-    how: 'After a lost create, delete what getEphemerals finds, and create a new znode.',
+    how: 'If no two tasks share a client: delete what getEphemerals finds, and create a new znode.',
     bodies: {
-      join: `
+      join: retried(`
 await zk.sync(parent)
 for (const path of (await zk.getEphemerals(parent + '/')).ephemerals) await leave(zk, path)
-${exercise.draft.join}`,
+${exercise.draft.join}`),
     },
   },
   {
     name: 'draws-a-number',
-    how: 'Take a number from the version of the parent, and create that name in the same transaction.',
+    how: 'If no two tasks share a client: raise the version of the parent, and create that number with it.',
     bodies: {
       lock: `
 const nameOf = (number: number) => parent + '/' + String(number).padStart(10, '0')
