@@ -76,8 +76,8 @@ const lacksPython = spawnSync('python3', ['-c', 'import pty']).status !== 0
 describe.skipIf(lacksPython)('a demo in a terminal (needs Python)', () => {
   const IN_TERMINAL = 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) != 0)'
 
-  /** Presses Enter up to the first question, and there this key. */
-  async function play(key: string) {
+  /** Presses Enter up to the first question, and there these keys. */
+  async function play(keys: string) {
     const demo = [process.execPath, '--import', 'tsx', 'chapters/04-zab.ts']
     const child = spawn('python3', ['-c', IN_TERMINAL, ...demo], {
       cwd: root,
@@ -89,11 +89,11 @@ describe.skipIf(lacksPython)('a demo in a terminal (needs Python)', () => {
     let presses = 0
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       output += text
-      const prompts = output.match(/q: quit/g) ?? []
+      const prompts = output.match(/: quit/g) ?? []
       if (prompts.length === presses) return
 
       presses++
-      child.stdin.write(output.includes('Predict:') ? key : '\r')
+      child.stdin.write(output.includes('Predict:') ? keys : '\r')
     })
 
     const [status] = await once(child, 'close')
@@ -105,6 +105,12 @@ describe.skipIf(lacksPython)('a demo in a terminal (needs Python)', () => {
 
     expect(status).toBe(0)
     expect(afterQuestion).not.toContain('\n')
+  })
+
+  it('takes a q and a space as part of a prediction, and shows it', async () => {
+    const { afterQuestion } = await play('quite sure: Bem\u007fn\t')
+
+    expect(afterQuestion).toMatch(/quite sure: Ben\r?\n.*Answer:/s)
   })
 
   it('plays the rest at Tab', async () => {
