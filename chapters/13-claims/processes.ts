@@ -77,6 +77,9 @@ function isValidConfiguration(file: string): boolean {
   }
 }
 
+/** A name of three letters would now and then turn up among the encrypted bytes by chance. */
+const BUYER = 'Ada Lovelace'
+
 export const confidential = ({ found }: Report) =>
   inFolder(async (folder) => {
     const plain = await freePort()
@@ -106,11 +109,11 @@ export const confidential = ({ found }: Report) =>
         await listenIn(plain),
         await listenIn(secure, { ca: fs.readFileSync(authority.file) }),
       ]
-      const [open, closed] = overheard.map((bytes) => bytes.includes('Ada')) as [boolean, boolean]
-      found(!open, `a spy listening in on clientPort ${open ? 'can' : 'cannot'} read "Ada"`)
+      const [open, closed] = overheard.map((bytes) => bytes.includes(BUYER)) as [boolean, boolean]
+      found(!open, `a spy listening in on clientPort ${open ? 'can' : 'cannot'} read "${BUYER}"`)
       found(
         open === closed,
-        `a spy listening in on secureClientPort ${closed ? 'can' : 'cannot'} read "Ada"`,
+        `a spy listening in on secureClientPort ${closed ? 'can' : 'cannot'} read "${BUYER}"`,
       )
     } finally {
       server.stop()
@@ -140,7 +143,7 @@ async function listenIn(port: number, tls?: TlsOptions): Promise<Buffer> {
     servers: `${HOST}:${(spy.address() as net.AddressInfo).port}`,
     tls,
   })
-  await zk.create(`/seat-${port}`, { data: 'Ada' })
+  await zk.create(`/seat-${port}`, { data: BUYER })
   await zk.close()
   spy.close()
   return Buffer.concat(overheard)
