@@ -10,6 +10,7 @@ import { processors } from './processors.ts'
 import { overlap, survival } from './proofs.ts'
 import { lockLine, positions, quorums, znodes } from './rules.ts'
 import { latencyPlot, throughputPlot } from './scale.ts'
+import { smallZooKeeper } from './small-zookeeper.ts'
 import { eventFirst, oneWrite, type Printed, threeLogs } from './stories.ts'
 
 /** Demos whose output {@link ideaPictures} reads. */
@@ -48,6 +49,7 @@ export async function ideaPictures(printed: Printed): Promise<Drawing[]> {
     }),
     ...from('scripts/diagrams/ideas/proofs.ts', { overlap: overlap(), survival: survival() }),
     ...from('scripts/diagrams/ideas/processors.ts', { processors: processors() }),
+    ...from('scripts/diagrams/ideas/small-zookeeper.ts', { 'nine-files': smallZooKeeper() }),
     ...from(write, { write: oneWrite(printed) }),
     ...from(logs, { logs: threeLogs(printed) }),
     ...from(event, { event: eventFirst(printed) }),
