@@ -1,5 +1,5 @@
 /** A log of three sales: its bytes, and what a server does when they are wrong. */
-import { formatId, hexOf } from '../../src/kernel/index.ts'
+import { hexOf } from '../../src/kernel/index.ts'
 import { plainStory } from '../support/story.ts'
 import { logOf, verdictOn, withBytes } from './log-file.ts'
 
@@ -12,23 +12,24 @@ export const bytes = plainStory('THE LOG: its header and its first record', ({ t
     return [from, words.slice(0, 3).join(' ') + (words.length > 3 ? ' …' : ''), meaning]
   }
   table([
-    row(0, 4, 'ZKLG'),
-    row(4, 8, 'version 2'),
-    row(8, first, 'dbid'),
-    row(first, first + 8, '1: checksum (Adler-32) of the transaction'),
-    row(first + 8, first + 12, '1: its length'),
-    row(first + 12, second - 1, '1: transaction 0x1'),
-    row(second - 1, second, '1: end mark'),
+    ['offset', 'bytes, in hex', 'field'],
+    row(0, first, 'header of the file'),
+    row(first, first + 8, 'checksum (Adler-32) of the transaction'),
+    row(first + 8, first + 12, 'length of the transaction'),
+    row(first + 12, second - 1, 'the transaction'),
+    row(second - 1, second, 'end mark'),
   ])
 })
 
 export const damage = plainStory('TORN OR DAMAGED: the end of a log', ({ table }) => {
   const flipped = (at: number) => withBytes(log, at, [log[at]! ^ 1])
   const row = (label: string, content: Uint8Array) => {
-    const verdict = verdictOn(content)
-    return [label, verdict.damage === null ? `ends with ${formatId(verdict.last)}` : 'REFUSED']
+    // The zxids of this log are 1, 2 and 3, so the last one is also a count.
+    const { damage, last } = verdictOn(content)
+    return [label, damage === null ? `keeps ${last} records` : 'REFUSES to start']
   }
   table([
+    ['in the log', 'the server'],
     row('nothing is wrong', log),
     row('the file ends in the middle of record 3', log.slice(0, third + 30)),
     row('record 3: second half and end mark are zeros', log.slice().fill(0, third + 40, end)),

@@ -34,9 +34,9 @@ export const unfenced = story('A FIRST VERSION: no gate', QUIET, async (sim, { t
 export const lostAnswer = story('THE ANSWER IS LOST', QUIET, async (sim, { table }) => {
   const leader = await sim.leader()
   const app = await sim.client('app', { servers: [leader] })
-  const rows = [['parent', 'znode', '']]
+  const rows = [['the client', 'its znodes', '']]
 
-  const loseAnswer = async (parent: string, create: () => Promise<string>) => {
+  const loseAnswer = async (way: string, parent: string, create: () => Promise<string>) => {
     await app.create(parent)
     const creating = create()
     const isOurs = ({ paths }: LogEntry) => paths[0]?.startsWith(`${parent}/`)
@@ -47,11 +47,19 @@ export const lostAnswer = story('THE ANSWER IS LOST', QUIET, async (sim, { table
 
     const mine = await creating
     for (const { name } of lineOf((await app.getChildren(parent)).children))
-      rows.push([parent, name, `${mine.endsWith(name) ? 'known' : 'unknown'} to its client`])
+      rows.push([
+        way,
+        name,
+        mine.endsWith(name) ? 'it knows this one' : 'it does NOT know this one',
+      ])
   }
 
-  await loseAnswer('/stubborn', () => createStubbornly(app, '/stubborn/n-'))
-  await loseAnswer('/lock', async () => (await new Lock(app, '/lock').acquire()).path)
+  await loseAnswer('tries again', '/stubborn', () => createStubbornly(app, '/stubborn/n-'))
+  await loseAnswer(
+    'looks first',
+    '/lock',
+    async () => (await new Lock(app, '/lock').acquire()).path,
+  )
   table(rows)
 })
 
@@ -87,9 +95,10 @@ export const barrier = story('A BARRIER for two stagehands', QUIET, async (sim, 
     await sim.sleep(1000)
     sim.process('ben').resume()
     await sim.sleep(3000)
-    return [`ada ${progress.ada}`, `ben ${progress.ben}`]
+    return [progress.ada, progress.ben]
   }
   table([
+    ['', 'in the end, ada', 'and ben'],
     ['count the members', ...(await liftCurtain('/counting', countingBarrier))],
     [
       'use an extra znode',

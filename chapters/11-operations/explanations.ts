@@ -27,7 +27,8 @@ export function votes(sim: Simulator, a: Servers, b: Servers): string {
 }
 
 export function roleTable(sim: Simulator): unknown[][] {
-  const roleOf = (server: SimulatedServer) => (serving(sim).includes(server) ? server.mode : '-')
+  const roleOf = (server: SimulatedServer) =>
+    serving(sim).includes(server) ? server.mode : 'nothing'
   return [['server', 'serves as'], ...sim.servers.map((server) => [server, roleOf(server)])]
 }
 

@@ -29,12 +29,13 @@ const releasedAtOnce: Claim = {
 
     const second = await lock('p2')
     const believes = second.isHeld
-    found(believes, `${seconds(sim.now - since)} after the partition, p2 gets the lock`)
+    const waited = seconds(sim.now - since)
+    found(believes, `${waited} after the partition (the timeout is 2 s), p2 gets the lock`)
 
     sim.process('p2').pause()
     const third = await lock('p3')
     const gate = admits(third.token, second.token) ? 'accepts' : 'refuses'
-    const seen = `p3 gets the lock, although p2's last check of isHeld said ${believes}`
+    const seen = `p3 gets the lock, while p2 believes that it is ${believes ? 'still' : 'not'} the holder`
     found(!believes, `${seen}; a gate that has seen p3's token ${gate} that of p2`)
   },
 }
@@ -90,7 +91,8 @@ const queue: Claim = {
     const put = () => app.create('/returned/n-', { mode: 'PERSISTENT_SEQUENTIAL' })
     await Promise.all(Array.from({ length: 200 }, put))
     const outcome = await outcomeOf(app.getChildren('/returned'))
-    found(outcome === 'ok', `with a packet limit of 3000 bytes, listing 200 items gives ${outcome}`)
+    const listing = outcome === 'ok' ? 'fits' : `does not fit (the error ${outcome})`
+    found(outcome === 'ok', `with a packet limit of 3000 bytes, a list of 200 items ${listing}`)
   },
 }
 

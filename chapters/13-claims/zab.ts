@@ -66,8 +66,8 @@ const phases: Claim = {
   verdict: 'true',
   truth:
     'ZooKeeper’s implementation of Zab has these four phases. ' +
-    'The Zab paper describes only three phases, because it assumes that an oracle picks the ' +
-    'leader. In the implementation, the election usually finds the server with the best log. ' +
+    'The Zab paper describes only three phases, because it takes the election for ' +
+    'granted. In the implementation, the election usually finds the server with the best log. ' +
     'The discovery phase checks the result of the election, and chooses a new epoch.',
   async script(sim, { found, noted }) {
     const { name } = await sim.leader()

@@ -18,7 +18,7 @@ export const ordinaryTests = plainStory('ORDINARY TESTS, with the bug', ({ table
     const { broken } = playScenario(parseScenario(script), createBuggyPeer)
     return [title, broken.length === 0 ? 'passes' : 'FAILS']
   })
-  table(rows)
+  table([['test', 'with the bug'], ...rows])
 })
 
 export const randomRuns = plainStory('RANDOM RUNS', ({ seed, table, heading, remark }) => {

@@ -58,7 +58,7 @@ export const moreServers = plainStory(
 
     heading(`MIXED LOADS: rates relative to ${SETUPS[0]!.name}`)
     table([
-      ['share of reads', ...MIXES.map((mix) => `${mix} %`), 'ahead from'],
+      ['share of reads', ...MIXES.map((mix) => `${mix} %`), 'faster from'],
       ...curves.slice(1).map(({ name, ratios }) => {
         const from = crossingOf(ratios)
         return [name, ...ratios.map((one) => one.toFixed(2)), from === null ? 'never' : `${from} %`]

@@ -199,8 +199,14 @@ function quotedOutput(
   if (scenes === null && lines === null) return `$ ${source}\n${output}`
   const before = scenes === null ? `$ ${source}` : someScenes(output, scenes, source)
   if (lines === null) return before
-  const part = slice(output.split('\n'), lines, source)
-  return [before, ...(part.fromStart ? [] : ['…']), ...part.lines].join('\n')
+
+  const all = output.split('\n')
+  const part = slice(all, lines, source)
+
+  const names = titlesAbove(all, part.first)
+  const titles = names >= 0 && isDrawn(part.lines[0]) ? [all[names]] : []
+  const gap = part.fromStart ? [] : ['…']
+  return [before, ...gap, ...titles, ...part.lines].join('\n')
 }
 
 function someScenes(
@@ -228,7 +234,7 @@ function pick(lines: readonly string[], ranges: readonly Range[], source: string
   for (const range of ranges) {
     const { lines: found, first } = slice(lines.slice(end), range, source)
     const start = end + first
-    const names = lines.findLastIndex((line, i) => i < start && isNames(line, lines[i + 1]))
+    const names = titlesAbove(lines, start)
     const between = lines.slice(end, start)
     const areMessages = isDrawn(picked.at(-1)) && isDrawn(found[0])
     if (picked.length > 0 && between.length > 0 && !areMessages)
@@ -259,6 +265,11 @@ function withoutIdleColumns(text: string): string {
       line,
     )
   return lines.map((line) => (isInColumns(line) ? narrowed(line).trimEnd() : line)).join('\n')
+}
+
+/** The index of the last column titles before this line, or -1. */
+function titlesAbove(lines: readonly string[], index: number): number {
+  return lines.findLastIndex((line, i) => i < index && isNames(line, lines[i + 1]))
 }
 
 /** True for the line of column titles above a block of messages. */

@@ -21,10 +21,10 @@ describe('the demo of chapter 02', () => {
         `--seed ${seed}`,
       )
       expect(second).toContain('Chosen: Ada.')
-      expect(orders).toMatch(/as they are +\d+ +no: at most one value\n.*TWO VALUES/)
+      expect(orders).toMatch(/the code in src\/paxos +\d+ +no: at most one value\n.*TWO VALUES/)
       expect(highest).toContain('Chosen in the whole story: Ben.')
       expect(most).toContain('Chosen in the whole story: Ben AND Ada.')
-      expect(strict).toMatch(/only greater +20 of up to 20 +nothing/)
+      expect(strict).toMatch(/only a greater ballot +20 +nothing/)
       expect(multi).toContain('/balcony/seat-1 Ben  IMPOSSIBLE: there is no /balcony')
       expect(one).not.toContain('IMPOSSIBLE')
       expect(zab).toContain('In the end, these znodes exist: /seat-1, /seat-2.')

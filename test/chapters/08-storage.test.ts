@@ -22,7 +22,7 @@ describe('chapter 08', () => {
       const syncs = [...group.matchAll(/^ {2}\d+ +(\d+) /gm)].map(([, count]) => Number(count))
       expect(syncs).toHaveLength(4)
       expect(Math.max(...syncs)).toBeLessThan(10)
-      expect(damage.match(/REFUSED/g)).toHaveLength(5)
+      expect(damage.match(/REFUSES/g)).toHaveLength(5)
       const databases = [...snapshots.matchAll(/^ {2}s\d .*(\w{12})$/gm)].map(([, hash]) => hash)
       expect(databases).toHaveLength(3)
       expect(new Set(databases).size).toBe(1)

@@ -6,6 +6,7 @@ import type { ScriptEvent } from '../../chapters/support/demo.ts'
 import { DEFAULT_CHOICES, playStory } from '../../chapters/support/play.ts'
 import { runtime } from '../../chapters/support/runtime.ts'
 import { outcomeOf } from '../../chapters/support/story.ts'
+import { lock as repairedLock } from '../../exercises/09d/lock.ts'
 import { Simulator } from '../../src/simulator/index.ts'
 import { DEMO_TIMEOUT, demoOf } from './demo.ts'
 
@@ -33,10 +34,10 @@ describe('chapter 09', { timeout: DEMO_TIMEOUT }, () => {
       expect(first.match(/ p\d +2$/gm)).toHaveLength(2)
       expect(fenced).toMatch(/ p1 +2 +0x\w+ +refused/)
       expect(lost.match(/^ {2}\/stubborn .*$/gm)).toHaveLength(2)
-      expect(lost.match(/^ {2}\/lock .*$/gm)).toHaveLength(1)
+      expect(lost.match(/^ {2}looks first .*$/gm)).toHaveLength(1)
       expect(herd).toMatch(/all watch the list +5050 +5050 /)
       expect(herd).toMatch(/each watches one +99 +199 /)
-      expect(barrier).toMatch(/count the members +ada waits to leave +ben waits to enter$/m)
+      expect(barrier).toMatch(/count the members +waits to leave +waits to enter$/m)
       expect(barrier).toMatch(/use an extra znode +ada has left +ben has left$/m)
       const [naive = 0, right = 0] = [...queue.matchAll(/^ {2}\w.*seat.*$/gm)].map(
         ([row]) => new Set(row.match(/seat \d/g)).size,
@@ -119,4 +120,34 @@ describe('the lock that chapter 09 lists', () => {
       const removal = zk.removeWatches(`/lock/${children[0]}`)
       expect(await outcomeOf(removal)).toBe('NOWATCHER')
     }))
+
+  it('returns a path with which a multi can check that the lock is still held', () =>
+    new Simulator(runtime, {}).play(async (sim) => {
+      const zk = await sim.client('app')
+      await zk.create('/lock')
+      const { path, unlock } = await lock(zk, '/lock')
+      const sell = (seat: string) =>
+        outcomeOf(zk.transaction().check(path, -1).create(seat).commit())
+
+      expect(await sell('/seat-1')).toBe('ok')
+      await unlock()
+      expect(await sell('/seat-2')).toBe('NONODE')
+    }))
+
+  it.each([
+    ['before', lock],
+    ['after', repairedLock],
+  ])('makes a second task of the same client wait, %s its repair', (_, acquire) =>
+    new Simulator(runtime, {}).play(async (sim) => {
+      const zk = await sim.client('app')
+      await zk.create('/lock')
+      const first = await acquire(zk, '/lock')
+
+      const second = acquire(zk, '/lock')
+      expect(await Promise.race([second, sim.sleep(1000).then(() => 'waits')])).toBe('waits')
+
+      await first.unlock()
+      expect((await second).token).toBeGreaterThan(first.token)
+    }),
+  )
 })

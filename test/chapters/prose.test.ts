@@ -95,6 +95,15 @@ describe('quotations', () => {
     )
   })
 
+  it('name the columns of messages that are cut from the middle of a run', () => {
+    const outputOf = () => '  app s1\n  ●──►│   sell\n  │◄──●   ok\n'
+    const source = 'output: npx tsx a.ts; line /ok/'
+
+    expect(renewed(block(source, ''), { ...sources, outputOf })).toBe(
+      block(source, '$ npx tsx a.ts\n…\n  app s1\n  │◄──●   ok\n'),
+    )
+  })
+
   it.each([
     ['output: npx tsx a.ts; scenes 3', 'has the scenes 0 to 2'],
     ['output: npx tsx a.ts; lines /A/ - /never/', 'has no lines /A/ - /never/'],
