@@ -153,6 +153,22 @@ export const wrong: readonly WrongSolution[] = [
       ['retryOnConnectionLoss(zk, attempt)', 'retry(zk, attempt, { idempotent: true })'],
     ],
   },
+  {
+    name: 'gives-up-at-the-third-lost-connection',
+    tempts: 'The server has answered before each attempt. But each attempt can lose its write.',
+    caughtBy: 'many requests or replies in a row may be lost',
+    edits: [
+      ['for (;;) {', 'for (let losses = 0; ; ) {'],
+      ['retryOnConnectionLoss(zk, attempt)', 'attempt()'],
+      [
+        "if (!isKeeperError(error, 'BADVERSION')) throw error",
+        `if (isKeeperError(error, 'BADVERSION')) continue
+      if (!isKeeperError(error, 'CONNECTIONLOSS')) throw error
+      if (++losses === 3) return false
+      await retryOnConnectionLoss(zk, () => zk.exists('/stock'))`,
+      ],
+    ],
+  },
 ]
 
 export const right: readonly RightSolution[] = [

@@ -197,6 +197,25 @@ const follow =`,
       ['retryOnConnectionLoss(zk, read)', 'retry(zk, read, { idempotent: true })'],
     ],
   },
+  {
+    name: 'gives-up-at-the-fifth-lost-connection',
+    tempts: 'The server has answered before each attempt. But each attempt can lose its read.',
+    caughtBy: 'many requests or replies in a row may be lost',
+    edits: [
+      [
+        'await retryOnConnectionLoss(zk, read)',
+        `for (let losses = 1; ; losses++) {
+      try {
+        await read()
+        break
+      } catch (error) {
+        if (!isKeeperError(error, 'CONNECTIONLOSS') || losses === 5) throw error
+        await retryOnConnectionLoss(zk, () => zk.exists(GROUP))
+      }
+    }`,
+      ],
+    ],
+  },
 ]
 
 export const right: readonly RightSolution[] = [

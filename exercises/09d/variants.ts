@@ -128,6 +128,21 @@ for (;;) {
     ],
   },
   {
+    name: 'unlocks-on-at-most-five-connections',
+    tempts: 'The server has answered before each attempt. But each attempt can lose its delete.',
+    caughtBy: 'many requests or replies in a row may be lost',
+    bodies: {
+      leave: `
+for (let attempts = 0; attempts < 5; attempts++) {
+  const { stat } = await retryOnConnectionLoss(zk, () => zk.exists(mine))
+  if (stat === null) return
+  await zk.delete(mine).catch((error) => {
+    if (!isKeeperError(error, 'CONNECTIONLOSS', 'NONODE')) throw error
+  })
+}`,
+    },
+  },
+  {
     name: 'compares-three-digits',
     tempts: 'No line has a thousand clients. But the numbers count all earlier holders too.',
     caughtBy: LONG_HISTORY,

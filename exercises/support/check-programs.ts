@@ -1,8 +1,11 @@
 /** Checks a program that uses the client: runs it under `withEachFault`, and explains a failure. */
 import { isKeeperError, type ZooKeeper } from '../../src/client/index.ts'
+import type { FaultChooser, Injector } from '../../src/simulator/script/injector.ts'
+import type { FaultName } from '../../src/simulator/script/program-faults.ts'
 import type { SearchFailure } from '../../src/simulator/script/report.ts'
 import type { Simulator } from '../../src/simulator/script/simulator.ts'
 import { never, placeOf } from '../../src/simulator/script/waits.ts'
+import type { RequestRecord } from '../../src/simulator/trace/records.ts'
 import { type SearchOptions, type Simulation, withEachFault } from '../../src/testing.ts'
 import { WrongAnswer } from './check.ts'
 import type { Checks } from './exercise.ts'
@@ -13,18 +16,54 @@ export const ONE_RUN = { repeat: 'seed 1' }
 
 /** More than the ten attempts after which a program typically gives up. */
 const LOSSES_IN_A_ROW = 12
+export const LOSSES = ['lost-request', 'lost-reply'] as const
+
+/** One search. `newLosses` chooses the faults of each of its runs. */
+interface Search extends SearchOptions {
+  readonly newLosses?: () => FaultChooser
+}
+
+/** True if a request is to be lost, once `first` has been lost. */
+type Pattern = (request: RequestRecord, first: RequestRecord) => boolean
+
+const PATTERNS: readonly Pattern[] = [
+  () => true,
+  // One step of each attempt. A request that a program retries without a limit, for example to wait
+  // for the connection, would absorb adjacent losses. A name may be different in each attempt.
+  (request, first) => request.op === first.op && parentIn(request) === parentIn(first),
+]
+
+function parentIn({ path = '' }: RequestRecord): string {
+  return path.slice(0, path.lastIndexOf('/'))
+}
 
 /**
  * Runs in which a program loses many requests or replies in a row, because the search combines at
  * most three faults. The losses begin at each of the program's first `requests` requests.
  */
-export function lossesInARow(program: string, requests: number): SearchOptions[] {
-  return ['lost-request', 'lost-reply'].flatMap((fault) =>
-    numbersFrom(1, requests).map((first) => {
-      const faults = numbersFrom(first, LOSSES_IN_A_ROW).map((at) => `${program}#${at} ${fault}`)
-      return { repeat: ['seed 1', ...faults].join(', '), timeLimit: 1_000_000 }
-    }),
+export function lossesInARow(program: string, requests: number): Search[] {
+  return PATTERNS.flatMap((pattern) =>
+    LOSSES.flatMap((fault) =>
+      numbersFrom(1, requests).map((first) => ({
+        ...ONE_RUN,
+        timeLimit: 1_000_000,
+        newLosses: () => losses(program, first, fault, pattern),
+      })),
+    ),
   )
+}
+
+/** Loses the program's request number `first`, and then the next ones that match the pattern. */
+function losses(program: string, first: number, fault: FaultName, pattern: Pattern): FaultChooser {
+  const lost: RequestRecord[] = []
+
+  return ({ program: sender, number, record }) => {
+    if (sender !== program || number < first || lost.length === LOSSES_IN_A_ROW) return null
+    if (!pattern(record, lost[0] ?? record)) return null
+
+    lost.push(record)
+    return fault
+  }
 }
 
 export function numbersFrom(first: number, count: number): number[] {
@@ -32,7 +71,7 @@ export function numbersFrom(first: number, count: number): number[] {
 }
 
 /** One search, or several that run one after the other. */
-export type Searches = SearchOptions | SearchOptions[]
+export type Searches = Search | Search[]
 
 /** One guarantee of an exercise, and what to consider if a program breaks it. */
 export interface Guarantee {
@@ -65,14 +104,19 @@ export function checkUnderFaults(
   description: Description,
 ): Checks[string] {
   return async (onProgress) => {
-    const play = (sim: Simulation) => {
-      onProgress()
-      clearPrints()
-      // Some guarantees are about sessions and watches, which the public interface does not show.
-      return script(sim as Simulator, onProgress)
-    }
+    for (const { newLosses, ...options } of [searches].flat()) {
+      const play = (simulation: Simulation) => {
+        onProgress()
+        clearPrints()
 
-    for (const options of [searches].flat()) {
+        // Some guarantees are about sessions and watches, which the public interface does not show.
+        const sim = simulation as Simulator
+        const injector = sim.interceptor as Injector
+        if (newLosses !== undefined) injector.chooseFault = newLosses()
+
+        return script(sim, onProgress)
+      }
+
       await withEachFault(play, { servers: 1, runs: 40, ...options }).catch((failure) =>
         explain(failure, description),
       )
