@@ -121,6 +121,7 @@ describe('the grades of a class', () => {
     expect(formatGrades(report).slice(1)).toEqual(
       [
         /ada +✔ (\d+)\/\1 +✗ .* 1 of 8, \d+ points$/,
+        /are also in the reference solutions/,
         /dee .* 0 points$/,
         /no points: .*main\.ts:1: cannot import node:fs/,
         /eve .* 0 points$/,

@@ -14,6 +14,7 @@ const ADA: HandInGrades = {
   exercises: [gradeOf(titled('01a'), [PASSED, FAILED], []), missingGrade(titled('01b'), 3)],
   stages: [missingGrade(titled('build-1'), 1), missingGrade(titled('build-2'), 0)],
   notes: [],
+  stageNotes: [],
 }
 
 function linesOf(...folders: HandInGrades[]): string[] {
@@ -34,8 +35,18 @@ describe('the spreadsheet', () => {
     const [head, ada, ben] = linesOf(ADA, { ...ADA, folder: 'ben', stages, notes: ['a', 'b'] })
 
     expect(head).toContain('"01b (of 3)","build-1 (of 1)","total (of 6)"')
-    expect(ada).toBe('"ada",1,,,1,"no points: the hand-in has no build/main.ts"')
+    expect(ada).toBe('"ada",1,,,1,"0 points for the stages: the hand-in has no build/main.ts"')
     expect(ben).toBe('"ben",1,,1,2,"a | b"')
+  })
+
+  it('says which table has no points, beside the points and the remarks of the other', () => {
+    const exercises = [missingGrade(titled('01a'), 2), missingGrade(titled('01b'), 3)]
+    const stages = [gradeOf(titled('build-1'), [PASSED], []), ADA.stages[1]!]
+    const ben = { ...ADA, folder: 'ben', exercises, stages, stageNotes: ['taken'] }
+
+    expect(linesOf(ADA, ben)[2]).toBe(
+      '"ben",,,1,1,"0 points for the exercises: the hand-in has no solution of an exercise | taken"',
+    )
   })
 
   it.each([

@@ -20,6 +20,7 @@ const STARTER = starterFor(entry)
 const RIGHT = carryOver(referenceOf(entry), STARTER, entry.cut)
 const ILL_TYPED = `export const seats: number = 'two'\n${RIGHT}`
 const MAYBE_A_CLASS = expect.stringContaining('If it is from several students')
+const TAKEN = expect.stringContaining('(100 %) are also in the reference solutions')
 const MAC_METADATA = '\0\x05\x16\x07Mac OS X'
 
 function handIn(files: Record<string, string | Buffer>): string {
@@ -89,7 +90,7 @@ it('finds build/ at any depth, and counts the best program', async () => {
   const { json, remarks } = await graded(handIn({ 'build/main.ts': '', ...program }))
 
   expect(json.stages[0].status).toBe('passed')
-  expect(remarks).toEqual([MAYBE_A_CLASS, 'build: counted new/my/build, and not build'])
+  expect(remarks).toEqual([TAKEN, MAYBE_A_CLASS, 'build: counted new/my/build, and not build'])
 })
 
 it('says why a solution fails although it passes every check', async () => {
@@ -141,6 +142,7 @@ it('grades build/ in a ZIP, and names its files by their place there', async () 
   const program = Object.fromEntries(flatten(stageReference(1)))
   const right = await graded(handIn({ 'build.zip': zipOf(program) }))
   expect(right.json.stages[0].status).toBe('passed')
+  expect(right.remarks).toEqual([TAKEN])
 
   const folder = handIn({ 'my.zip': zipOf({ 'my/build/main.ts': "import 'node:fs'" }) })
   const wrong = await graded(folder)
@@ -301,7 +303,9 @@ it('turns a class into a spreadsheet with one command, and expands the pattern i
   expect(readFileSync(csv, 'utf8').trim().split('\r\n').slice(1)).toEqual([
     expect.stringMatching(/Müller, Zoë_72_assignsubmission_file",+(\d+),+\1,""$/),
     expect.stringMatching(/my-1\.zip",+(\d+),+\1,""$/),
-    expect.stringMatching(/my\.zip",+0,"no points: .*\(damaged, cut off or encrypted/),
+    expect.stringMatching(
+      /my\.zip",+0,"0 points for the exercises: .*\(damaged, cut off or encrypted/,
+    ),
   ])
 })
 
