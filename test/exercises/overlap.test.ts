@@ -1,4 +1,4 @@
-/** A program that comes from the reference solutions gets a remark, and a student's own gets none. */
+/** A program from the reference solutions gets a remark, and a student's own gets none. */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
