@@ -33,12 +33,12 @@ describe('chapter 09', { timeout: DEMO_TIMEOUT }, () => {
         await scenes(`--seed ${seed}`)
       expect(first.match(/ p\d +2$/gm)).toHaveLength(2)
       expect(fenced).toMatch(/ p1 +2 +0x\w+ +refused/)
-      expect(lost.match(/^ {2}\/stubborn .*$/gm)).toHaveLength(2)
+      expect(lost.match(/^ {2}tries again .*$/gm)).toHaveLength(2)
       expect(lost.match(/^ {2}looks first .*$/gm)).toHaveLength(1)
       expect(herd).toMatch(/all watch the list +5050 +5050 /)
       expect(herd).toMatch(/each watches one +99 +199 /)
       expect(barrier).toMatch(/count the members +waits to leave +waits to enter$/m)
-      expect(barrier).toMatch(/use an extra znode +ada has left +ben has left$/m)
+      expect(barrier).toMatch(/use an extra znode +has left +has left$/m)
       const [naive = 0, right = 0] = [...queue.matchAll(/^ {2}\w.*seat.*$/gm)].map(
         ([row]) => new Set(row.match(/seat \d/g)).size,
       )
