@@ -257,8 +257,8 @@ export class Ensemble {
   }
 
   /**
-   * Declares that all servers are stopped, and have been given the same data. The checkers take that
-   * data as the start of a new history.
+   * Declares that all servers are stopped, and have been given the same data. The checkers take
+   * that data as the start of a new history.
    */
   rebuilt(hasEpochFiles: boolean): void {
     const fact = { kind: 'rebuilt', hasEpochFiles } as const

@@ -1,6 +1,7 @@
 /**
  * A client's write can free a server that is stuck, and a spare server can hide one. So after the
- * faults, an idle ensemble must serve without any write, and in half of the runs with a bare quorum.
+ * faults, an idle ensemble must serve without any write, and in half of the runs with a bare
+ * quorum.
  */
 import type { Millis } from '../kernel/index.ts'
 import type { EnsembleConfiguration } from '../quorum/index.ts'

@@ -123,7 +123,7 @@ export class Operator {
     const newest = known.toSorted((a, b) => ascending(a.version, b.version)).at(-1)!
 
     for (const member of members) {
-      // The operator copies the whole file, or only its lines, into zoo.cfg or into the former file.
+      // The operator copies the whole file, or puts its lines into zoo.cfg or the former file.
       const former = settingsAsWritten(member).ensemble!
       const version = random.pick([newest.version, 0n, former.version])
       const configuration = formatConfiguration({ ...newest, version })
