@@ -12,7 +12,7 @@ describe('chapter 11', () => {
     'keeps one history through partitions, restarts and reconfiguration: seed %i',
     async (seed) => {
       const [, four, seat, restart, alone, replaced, torn] = await scenes(`--seed ${seed}`)
-      expect(four?.match(/^ {2}s\d {6}-$/gm)).toHaveLength(4)
+      expect(four?.match(/^ {2}s\d {6}nothing$/gm)).toHaveLength(4)
       expect(seat).toContain('The app was told CONNECTIONLOSS, and the web shop was told ok.')
       expect(verdict(seat)).toBe('The servers say that seat 1 belongs to Ben.')
       const elections = [...(restart ?? '').matchAll(/(each time|last) +(\d) +/g)].map(
