@@ -17,7 +17,7 @@ export function codeBlock(page: string, heading: string, index = 0): string {
 const SHELL_STATE = '$PWD $(umask) $SHELLOPTS $BASHOPTS'
 const END = /\nEND OF BLOCK (\d) (.*) -> (.*)\n$/
 
-/** One bash for all blocks, as a person has. Like that person's shell, it goes on after an error. */
+/** One bash for all blocks. Like a person's shell, it goes on after an error. */
 export class OperatorShell {
   private readonly bash: ChildProcessWithoutNullStreams
   private readonly ended: Promise<unknown>
