@@ -21,7 +21,7 @@ import { onLogChunk, onTailKept, readNextLog } from './replay-logs.ts'
 
 /** What an operator can do about a damaged or contradictory epoch file. */
 export const REPAIR_EPOCHS =
-  'If you have copied a backup into this folder, delete acceptedEpoch and currentEpoch. ' +
+  'If you have copied a backup into this folder, restore it on all servers (docs/backup.md). ' +
   'Otherwise, while the rest of the ensemble is serving, ' +
   "move this server's version-2 folders away and start it empty (see docs/recovery.md)"
 
