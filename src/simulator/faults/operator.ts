@@ -63,7 +63,7 @@ export class Operator {
       disk.wipe()
       for (const [file, bytes] of folder) disk.plant(file, bytes.slice())
     }
-    if (from !== 'nothing') this.copyMembers(from === 'survivor' ? [survivor] : members)
+    this.copyConfiguration(from === 'survivor' ? [survivor] : members)
     this.ensemble.rebuilt(folder.has(ACCEPTED_EPOCH))
 
     for (const { name } of members)
@@ -114,19 +114,15 @@ export class Operator {
   }
 
   /**
-   * Gives every server the newest members that these hosts know. With different members, two groups
-   * could each elect a leader.
+   * Gives every server the newest dynamic file of these hosts. With different members, two groups
+   * could each elect a leader. With different versions, a leader would keep a newer server out.
    */
-  private copyMembers(hosts: readonly Member[]): void {
-    const { members, random } = this.ensemble
+  private copyConfiguration(hosts: readonly Member[]): void {
     const known = hosts.map((host) => settingsAsWritten(host).ensemble!)
     const newest = known.toSorted((a, b) => ascending(a.version, b.version)).at(-1)!
+    const configuration = formatConfiguration(newest)
 
-    for (const member of members) {
-      // The operator copies the whole file, or puts its lines into zoo.cfg or the former file.
-      const former = settingsAsWritten(member).ensemble!
-      const version = random.pick([newest.version, 0n, former.version])
-      const configuration = formatConfiguration({ ...newest, version })
+    for (const member of this.ensemble.members) {
       const next = hosts.includes(member) ? (member.written?.next ?? null) : null
       member.written = { kind: 'configure', configuration, next }
     }
