@@ -54,7 +54,10 @@ describe('timers', () => {
   })
 
   it('do not give Node a negative delay after a stall, because Node would print a warning', () => {
-    const setTimer = vi.spyOn(globalThis, 'setTimeout')
+    // After this file, Vitest would restore a spy once more, and leave the fake timer in place.
+    const setTimer = vi.fn(setTimeout)
+    vi.stubGlobal('setTimeout', setTimer)
+
     // Each reading of this clock is 8 ms later than the one before.
     let now = 0
     const timers = new Timers<Name>(
@@ -64,7 +67,7 @@ describe('timers', () => {
 
     timers.set('a', 1)
     const delays = setTimer.mock.calls.map(([, delay]) => delay)
-    setTimer.mockRestore()
+    vi.unstubAllGlobals()
 
     expect(delays).toEqual([0])
   })
