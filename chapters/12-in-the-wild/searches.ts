@@ -43,7 +43,7 @@ function search<Variant>(
     const right = await eachFault(seed, program, script)
     table([['request', 'fault', 'in the end'], ...right.map(({ at, text }) => [...at, text])])
 
-    const rows = [['mistake', 'wrong runs', 'for example']]
+    const rows = [['mistake', 'bad runs', 'for example']]
     for (const [mistake, variant] of Object.entries(variants)) {
       const runs = await eachFault(seed, program, (sim) => script(sim, variant))
       const wrong = runs.filter(({ holds }) => !holds)

@@ -1,5 +1,5 @@
 /** The text of `diagrams/README.md`: every diagram with the caption that its chapter gives it. */
-import { chapters, fileAt } from '../book/library.ts'
+import { chapters, fileAt, SMALL_ZOOKEEPER } from '../book/library.ts'
 import type { Drawing } from './drawing.ts'
 
 const INTRODUCTION = `# Diagrams
@@ -20,7 +20,8 @@ rsvg-convert --zoom 3 diagrams/04-zab.svg --output 04-zab.png
 const FIGURE = /^!\[(.*)\]\(\.\.\/diagrams\/(.+)\.svg\)(?:\n\n(\*.+\*)$)?/gm
 
 export function galleryOf(drawings: readonly Drawing[]): string {
-  const pages = [...chapters('.md').map((name) => `chapters/${name}.md`), 'src/README.md']
+  const ofChapters = chapters('.md').map((name) => `chapters/${name}.md`)
+  const pages = [...ofChapters, SMALL_ZOOKEEPER.page, 'src/README.md']
   const sections = pages.flatMap((path) => sectionOf(path, drawings))
   return `${[INTRODUCTION, ...sections].join('\n\n')}\n`
 }
