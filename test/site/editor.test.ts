@@ -107,8 +107,8 @@ describe('"Try it"', () => {
     'no-touches': '/hold-7, 2.',
     'earlier-terms': 'Answer: By itself',
   }
-  /** A row of the terminal's sequence diagram, or the line for what a quotation leaves out. */
-  const NOT_A_SENTENCE = /[│●]|^…$/
+  /** A row or the column titles of a sequence diagram, or the line for what is left out. */
+  const NOT_A_SENTENCE = /[│●]|^( +\w+)* +s\d$|^…$/
 
   it.each(chapters('.md'))('gives the outcomes that %s promises', async (name) => {
     const text = fileAt(`chapters/${name}.md`)
