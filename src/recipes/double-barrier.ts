@@ -24,8 +24,11 @@ import { inBackground, untilFired, watchIfMissing, watchIfPresent } from './wait
  * ```ts
  * const round = new DoubleBarrier(zk, '/round-1', 3, 'ada')
  * await round.enter() // waits until all three have entered
- * await compute()
- * await round.leave() // waits until all three have left
+ * try {
+ *   await compute()
+ * } finally {
+ *   await round.leave() // waits until all three have left, whether they succeeded or not
+ * }
  * ```
  */
 export class DoubleBarrier {

@@ -28,7 +28,7 @@ import {
  *     const lease = await registry.register('web', 'w1', '10.0.0.5:80', options)
  *     await lease.ended(options)
  *   }
- * }, { signal })
+ * }, { signal }) // rejects when you abort the signal
  * ```
  */
 export async function inEverySession<T>(

@@ -19,6 +19,7 @@ import { exclusive } from './rules/turn.ts'
  * ```ts
  * const lease = await new Lock(zk, '/printer').acquire()
  * try {
+ *   // A broken connection interrupts the work. To resume it, see `Lease.whileHeld`.
  *   await print(ticket, { signal: lease.whileHeld })
  * } finally {
  *   await lease.release()

@@ -54,6 +54,7 @@ export class MultiLease implements AsyncDisposable {
  * @example
  * ```ts
  * await using both = await new MultiLock(zk, ['/accounts/ada', '/accounts/ben']).acquire()
+ * // A broken connection interrupts the work. To resume it, see `Lease.whileHeld`.
  * await transfer(5, { signal: both.whileHeld })
  * ```
  */

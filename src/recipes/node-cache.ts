@@ -29,6 +29,7 @@ export function nodeChanges(
  *
  * @example
  * ```ts
+ * // The loop ends with the session. To go on after an expiry, see `inEverySession`.
  * for await (const content of watchedNode(zk, '/app/limits')) {
  *   if (content === null) console.log('there is no such node yet')
  *   else console.log(content.stat.version, String(content.data))

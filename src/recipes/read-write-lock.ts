@@ -33,6 +33,7 @@ export interface ReadOptions extends LeaseOptions {
  * @example
  * ```ts
  * await using lease = await new ReadWriteLock(zk, '/table').read()
+ * // A broken connection interrupts the work. To resume it, see `Lease.whileHeld`.
  * await exportTable({ signal: lease.whileHeld })
  * ```
  */

@@ -34,6 +34,7 @@ export interface SemaphoreOptions extends PathOptions {
  * @example
  * ```ts
  * await using lease = await new Semaphore(zk, '/downloads', 3).acquire()
+ * // A broken connection interrupts the work. To resume it, see `Lease.whileHeld`.
  * await download(url, { signal: lease.whileHeld })
  * ```
  */

@@ -31,6 +31,7 @@ const leftovers = new WeakMap<object, Unseen<CachedNode>>()
  * const menu = new TreeCache(zk, '/menu')
  * await menu.start()
  * console.log([...menu.nodes.keys()])
+ * // The loop ends with the session. To go on after an expiry, see `inEverySession`.
  * for await (const { kind, path } of menu.changes()) console.log(kind, path)
  * ```
  */

@@ -1,25 +1,14 @@
-/** The programs of `examples/`, as they are, with each fault at each request. */
-import { readFileSync } from 'node:fs'
+/** The programs of `examples/`, from their own text, under faults. */
 import { setTimeout } from 'node:timers/promises'
-import { transformSync } from 'esbuild'
-import { expect, it } from 'vitest'
-import * as client from '../../src/index.ts'
-import * as recipes from '../../src/recipes/index.ts'
-import { type Simulation, withEachFault } from '../../src/testing.ts'
+import { describe, expect, it } from 'vitest'
+import { ServiceRegistry } from '../../src/recipes/index.ts'
+import { type Simulation, simulate, withEachFault } from '../../src/testing.ts'
+import { compileExample, sourceOf } from '../support/example-code.ts'
 
 const OPTIONS = { runs: 60 }
-const IMPORTS = { ...client, ...recipes, setTimeout, test: () => {} }
 
-/** Turns a file into an async function of `process` and `console`, which ends with `ending`. */
 function load(file: string, ending = '') {
-  const source = readFileSync(new URL(`../../examples/${file}`, import.meta.url), 'utf8')
-  const { code } = transformSync(source, { loader: 'ts', target: 'node20' })
-  const body = code.replace(/^import [^;]+;/gm, '') + ending
-  const create = new Function(
-    ...Object.keys(IMPORTS),
-    `return async (process, console) => {${body}}`,
-  )
-  return create(...Object.values(IMPORTS))
+  return compileExample(sourceOf(`examples/${file}`), ending)
 }
 
 /** Runs an example as a supervisor would: again after a crash, or after an exit code of 1. */
@@ -32,7 +21,7 @@ function start(
   const supervise = async () => {
     const argv = ['node', 'example', sim.connectString, argument]
     const process = { argv, exitCode: 0, once: () => {} }
-    await main(process, { log, error: log })
+    await main({ process, console: { log, error: log }, setTimeout })
     if (process.exitCode !== 0) await supervise()
   }
   return sim.run(argument.replace('/', ''), supervise, { restart: true })
@@ -60,6 +49,36 @@ it('elected-worker: a standby takes over, and a replaced worker does no more wor
     sim.process(first).heal()
     await sim.sleep(2000)
   }, OPTIONS)
+})
+
+describe("elected-worker with a job of the reader's", () => {
+  function workerWith(job: string) {
+    const source = sourceOf('examples/elected-worker.mjs')
+    return compileExample(source.replace(/(function doJob\(signal\) \{).*?^\}/ms, `$1 ${job} }`))
+  }
+
+  it('survives failovers, although the job rejects when it is aborted', async () => {
+    const main = workerWith(`console.log('begun'); await setTimeout(20_000, null, { signal })`)
+    await simulate(async (sim) => {
+      const lines: string[] = []
+      void start(sim, main, 'anna', (line) => lines.push(line))
+      const jobsBegun = () => lines.filter((line) => line === 'begun').length
+
+      for (const jobs of [1, 2, 3]) {
+        await sim.until(() => jobsBegun() >= jobs)
+        await (await sim.leader()).restart()
+      }
+      await sim.until(() => jobsBegun() >= 4)
+
+      expect(lines.filter((line) => line.includes('in epoch'))).toHaveLength(1)
+    })
+  })
+
+  it('ends with the error of a job that has a bug', async () => {
+    const main = workerWith(`throw new TypeError('a bug in the job')`)
+    const run = simulate((sim) => start(sim, main, 'anna', () => {}))
+    await expect(run).rejects.toThrow('a bug in the job')
+  })
 })
 
 it('watch-configuration: prints each new value', async () => {
@@ -99,7 +118,7 @@ it('worker: joins once in each session, follows the task, and stops', async () =
 })
 
 it('kill-the-leader: placeOrder places its order exactly once', async () => {
-  const placeOrder = await load('kill-the-leader.test.mjs', 'return placeOrder')()
+  const placeOrder = await load('kill-the-leader.test.mjs', 'return placeOrder')({ test() {} })
   await withEachFault(async (sim) => {
     const admin = await sim.client('admin')
     await admin.create('/orders')
@@ -107,4 +126,46 @@ it('kill-the-leader: placeOrder places its order exactly once', async () => {
     expect((await admin.getChildren('/orders')).children).toEqual(['1'])
     expect(String((await admin.getData('/orders/1')).data)).toBe('tea')
   }, OPTIONS)
+})
+
+it.each([
+  ['close()', []],
+  ['an expiry', ['SESSIONEXPIRED']],
+])('from-node-zookeeper-client: after %s, the watch reports %j', async (ending, expected) => {
+  const page = sourceOf('examples/from-node-zookeeper-client.md')
+  const snippet = compileExample(/\/\/ zookeeper-from-scratch\n(.*?)```/s.exec(page)![1]!)
+
+  await simulate(async (sim) => {
+    const zk = await sim.client('app')
+    const values: string[] = []
+    const errors: string[] = []
+    const use = (value: string) => values.push(value)
+    const fail = ({ code }: { code: string }) => errors.push(code)
+    const reload = () => snippet({ zk, use, fail, reload })
+
+    await zk.create('/limits', { data: 'ten' })
+    await reload()
+    await zk.setData('/limits', 'twenty')
+    await sim.until(() => values.includes('twenty'))
+
+    await (ending === 'close()' ? zk.close() : sim.expireSession(zk.state().sessionId))
+    await sim.sleep(10_000)
+    expect(errors).toEqual(expected)
+  })
+})
+
+it("the manual's loop over instances, without its break, outlasts an empty list", async () => {
+  const [loop] = /^for await [^\n]*registry\.instances.*?^\}/ms.exec(sourceOf('docs/recipes.md'))!
+  const follow = compileExample(loop.replace('break', ''))
+
+  await simulate(async (sim) => {
+    const registry = new ServiceRegistry(await sim.client('app'), '/services')
+    const printed: string[] = []
+    void follow({ registry, console: { log: (...words: string[]) => printed.push(...words) } })
+    await sim.sleep(1000)
+
+    await registry.register('web', 'w1', 'here')
+    await sim.sleep(1000)
+    expect(printed).toEqual(['w1', 'here'])
+  })
 })
