@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { fromUtf8, makeZxid, utf8 } from '../../src/kernel/index.ts'
 import { createPeer, type Peer, type PeerEffect } from '../../src/peer/index.ts'
 import { Ensemble, ensembleOptions, type Member } from '../../src/simulator/index.ts'
-import { snapshotFile } from '../../src/storage/index.ts'
+import { SnapshotSerializer, snapshotFile } from '../../src/storage/index.ts'
 import { CONFIG_NODE, ZKDatabase } from '../../src/tree/index.ts'
 import { KeeperErrorCode, OpCode, ReconfigRequest } from '../../src/wire/index.ts'
 import { wholeSnapshot } from '../storage/support.ts'
@@ -85,6 +85,16 @@ it.each(['leader', 'follower'])(
   },
 )
 
+function foreignBackup(): ZKDatabase {
+  // The source's configuration is newer than its data, so no later epoch here outranks it.
+  const backup = new ZKDatabase()
+  const version = makeZxid(50n, 1n)
+  const foreign = `server.1=other.invalid:2888:3888\nversion=${version.toString(16)}`
+  backup.tree.setConfigData(utf8(foreign), version, 0n)
+  backup.lastProcessedZxid = makeZxid(10n, 1n)
+  return backup
+}
+
 it.each([
   ['have served before', true],
   ['are new', false],
@@ -95,12 +105,7 @@ it.each([
   killAll(ensemble)
   emptyAll(ensemble)
 
-  // The source's configuration is newer than its data, so no later epoch here outranks it.
-  const backup = new ZKDatabase()
-  const version = makeZxid(50n, 1n)
-  const foreign = `server.1=other.invalid:2888:3888\nversion=${version.toString(16)}`
-  backup.tree.setConfigData(utf8(foreign), version, 0n)
-  backup.lastProcessedZxid = makeZxid(10n, 1n)
+  const backup = foreignBackup()
   for (const { name } of members)
     world.diskOf(name).plant(snapshotFile(backup.lastProcessedZxid), wholeSnapshot(backup))
 
@@ -118,4 +123,31 @@ it.each([
     const { data } = (server as Peer).database.tree.getNode(CONFIG_NODE)!
     expect(fromUtf8(data!)).not.toContain('other.invalid')
   }
+})
+
+it('a former member drops the members of a backup that it restores standalone', () => {
+  const ensemble = changeableEnsemble()
+  serve(ensemble)
+  killAll(ensemble)
+
+  const copyData = (from: Ensemble, to: Ensemble) => {
+    const disk = from.world.diskOf('s1')
+    for (const { name } of to.members)
+      for (const file of disk.list()) to.world.diskOf(name).plant(file.name, disk.peek(file.name)!)
+  }
+  const alone = new Ensemble(ensembleOptions(1n, { servers: 1, clients: 0 }), createPeer)
+  alone.allowDamage()
+  copyData(ensemble, alone)
+  serve(alone)
+
+  const backup = foreignBackup()
+  const serializer = new SnapshotSerializer(backup, 'stream', Number.POSITIVE_INFINITY)
+  const history = { zxid: backup.lastProcessedZxid, stream: [serializer.next()!] }
+  alone.world.inject('s1', { kind: 'administer', action: { kind: 'restore', history } })
+  waitFor(alone, () => (alone.members[0]!.server as Peer).restoreStatus === 'inForce')
+
+  emptyAll(ensemble)
+  copyData(alone, ensemble)
+  serve(ensemble)
+  for (const member of ensemble.members) expect(membersOf(member)).not.toContain('other.invalid')
 })
