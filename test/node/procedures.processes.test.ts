@@ -2,7 +2,10 @@
  * Types the blocks of docs/backup.md and docs/recovery.md. Each server has a home folder, one shell
  * and a `dataLogDir`. Only the ports and the list of hosts are edited, and `scp` copies locally.
  */
+import { once } from 'node:events'
 import fs from 'node:fs'
+import http from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { createClient } from '../../src/index.ts'
 import { root } from '../../tools/root.ts'
@@ -238,6 +241,31 @@ describe.runIf(process.platform === 'linux')('the manual, on Linux', { timeout: 
 
     expect(fs.readdirSync(`${server.dataDir}/version-2`)).toEqual([...files, 'snapshot.500000002'])
     expect(fs.readdirSync(`${server.folder}/logs/version-2`)).toEqual([])
+  })
+
+  /** Like Apache ZooKeeper 3.8, it answers an unknown command with status 200. Returns its port. */
+  async function listenAt(address: string): Promise<number> {
+    const listener = http.createServer((_, response) => response.end('Unknown command: snapshot'))
+    await once(listener.listen(0, address), 'listening')
+    onTestFinished(() => void listener.close())
+    return (listener.address() as AddressInfo).port
+  }
+
+  it('does not take an error text for a backup', async () => {
+    const { hosts, server } = await stoppedHost({ accepted: 5, current: 5 })
+    const block = MAKE_BACKUP.replace('8080', String(await listenAt('127.0.0.1')))
+
+    await expect(hosts.type(server, block)).rejects.toThrow('is not a backup')
+    expect(await hosts.type(server, 'cat backup')).toBe('new')
+  })
+
+  it('notices a server that runs on its clientPortAddress', async () => {
+    const { hosts, server } = await stoppedHost({ accepted: 5, current: 5 })
+    await hosts.type(server, PREPARE_BACKUP + ADD_EPOCHS + SEND)
+
+    const lines = `clientPortAddress=127.0.0.2 clientPort=${await listenAt('127.0.0.2')}`
+    await hosts.type(server, `printf '\\n%s' ${lines} >> zoo.cfg`)
+    await hosts.expectRefusal(server, REPLACE, 'the server is running')
   })
 
   it.each([
