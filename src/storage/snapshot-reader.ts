@@ -1,5 +1,5 @@
 /** Parses a snapshot into a database, from chunks of any size. */
-import { DEFAULT_MAX_LENGTH, JuteError, JuteReader, vector } from '../jute/index.ts'
+import { DEFAULT_MAX_LENGTH, JuteError, JuteReader, LengthError, vector } from '../jute/index.ts'
 import { adler32, concatBytes } from '../kernel/index.ts'
 import { DIGEST_VERSION, type ZKDatabase, type ZxidDigest } from '../tree/index.ts'
 import { ACL, StatPersisted } from '../wire/index.ts'
@@ -20,7 +20,14 @@ export type SnapshotReading =
   /** The database is restored. The last `leftover` bytes of the chunk come after the snapshot. */
   | { readonly kind: 'done'; readonly leftover: number }
   /** The bytes are not a valid snapshot. The database is partly filled and must not be used. */
-  | { readonly kind: 'failed'; readonly message: string }
+  | SnapshotFailure
+
+export interface SnapshotFailure {
+  readonly kind: 'failed'
+  readonly message: string
+  /** True after a `LengthError`: the snapshot may be valid with a higher limit. */
+  readonly isBadLength?: boolean
+}
 
 type Section =
   | 'header'
@@ -197,6 +204,6 @@ export class SnapshotReader {
 
 function failure(error: unknown): SnapshotReading {
   if (error instanceof BadSnapshot || error instanceof JuteError)
-    return { kind: 'failed', message: error.message }
+    return { kind: 'failed', message: error.message, isBadLength: error instanceof LengthError }
   throw error
 }

@@ -13,6 +13,7 @@ import {
   int,
   JuteError,
   type JuteReader,
+  LengthError,
   long,
   nullableVector,
   record,
@@ -101,7 +102,7 @@ export function quorumPacketLength(bytes: Uint8Array, at: number, maxLength: num
 function afterBuffer(bytes: Uint8Array, at: number, maxLength: number): number {
   if (at + 4 > bytes.length) return -1
   const length = intAt(bytes, at)
-  if (length < -1 || length > maxLength) throw new JuteError(`unreasonable length ${length}`)
+  if (length < -1 || length > maxLength) throw new LengthError(length)
   const end = at + 4 + Math.max(0, length)
   return end <= bytes.length ? end : -1
 }
