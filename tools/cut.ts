@@ -9,8 +9,8 @@ import { versionLine } from '../src/cli/source-version.ts'
 /** What an exercise takes out of a source file. */
 export interface Cut {
   /**
-   * The file that the reader's file takes the place of, from the root of the checkout. The solution
-   * is what stands there.
+   * The file that the reader's file replaces, from the root of the checkout. It contains the
+   * reference solution.
    */
   readonly source: string
   /**

@@ -89,65 +89,90 @@ function viewOf({ about, isDirected, offers }: Playlist, story: Story) {
   }
 }
 
+type View = ReturnType<typeof viewOf>
+
 function storyRunOf(
-  { story, hosts: all, failure }: PlayedStory,
-  { hosts: named, shows, rule, panels }: ReturnType<typeof viewOf>,
+  played: PlayedStory,
+  view: View,
   recorder: Recorder,
-  {
-    sim,
-    steps,
-    highlights,
-    captions,
-    messages,
-    faults,
-    skipped: hidden,
-    hiddenPackets,
-  }: StoryObserver,
+  observer: StoryObserver,
   actions: Scene['actions'],
 ): RunData {
   const { base, now } = recorder
-  const seen = named.length > 0 ? named : [...all, ...captions.all.map(({ host }) => host)]
-  const isServer = (host: string) => /^s\d$/.test(host)
-  const servers = sim?.servers.map(String) ?? [...new Set(seen.filter(isServer))]
-  const clients = [...new Set(seen.filter((host) => !isServer(host)))].slice(0, MAX_CLIENTS)
+  const { steps, highlights, faults } = observer
+  const { clients, servers } = hostsOf(played, view, observer)
   const hosts = [...clients, ...clientsOf(actions), ...servers]
 
   const start = steps[0]?.at ?? base
-  const skipped = [...hidden, [base, start] as const]
+  const skipped = [...observer.skipped, [base, start] as const]
   const takeover = actions[0]?.at ?? Number.POSITIVE_INFINITY
-  const isDrawn = (packet: Packet) =>
-    !hiddenPackets.has(packet) &&
-    !skipped.some(([from, to]) => packet.sent > from && packet.sent < to) &&
-    (packet.sent >= takeover ? isNotKeepAlive(packet) : shows(packet))
-  const run = runDataOf(recorder, isDrawn, { hosts, steps, highlights, skipped, panels }, messages)
+  const isDrawn = (packet: Packet) => {
+    if (observer.hiddenPackets.has(packet)) return false
+    if (skipped.some(([from, to]) => packet.sent > from && packet.sent < to)) return false
+    return packet.sent >= takeover ? isNotKeepAlive(packet) : view.shows(packet)
+  }
+
+  const stage = { hosts, steps, highlights, skipped, panels: view.panels }
+  const run = runDataOf(recorder, isDrawn, stage, observer.messages)
   const { live, observers, transactions } = run
-  const ticks = panels.some((panel) => panel === 'sessions') ? (now - base) / TICK : 0
+
+  // The small worlds of the full runs also try quorums that are not majorities.
+  const voters = [{ at: base, hosts: steps.length > 0 ? servers : [] }]
+  const ticks = view.panels.some((panel) => panel === 'sessions') ? (now - base) / TICK : 0
+
   return {
     ...run,
-    // The small worlds of the full runs also try quorums that are not majorities.
-    ...(!live && { faults, voters: [{ at: base, hosts: steps.length > 0 ? servers : [] }] }),
-    title: story.title,
-    rule: failure === null ? rule : '',
-    failure: failure ?? '',
+    ...(!live && { faults, voters }),
+    title: played.story.title,
+    rule: played.failure === null ? view.rule : '',
+    failure: played.failure ?? '',
     paragraphs: run.paragraphs.filter(({ at }) => at >= start),
-    captions: captions.all,
+    captions: observer.captions.all,
     ticks: Array.from({ length: ticks }, (_, i) => base + (i + 1) * TICK),
     stories: [{ at: base, hosts, live, observers, transactions }],
     endless: actions.length > 0,
   }
 }
 
+/** The hosts on the stage: those that the view names, or else all that appear in the story. */
+function hostsOf(played: PlayedStory, view: View, observer: StoryObserver) {
+  const captioned = observer.captions.all.map(({ host }) => host)
+  const mentioned = view.hosts.length > 0 ? view.hosts : [...played.hosts, ...captioned]
+  const hosts = [...new Set(mentioned)]
+
+  const isServer = (host: string) => /^s\d$/.test(host)
+  return {
+    servers: observer.sim?.servers.map(String) ?? hosts.filter(isServer),
+    clients: hosts.filter((host) => !isServer(host)).slice(0, MAX_CLIENTS),
+  }
+}
+
 /** The runs follow each other in time, so their lists are simply joined. */
 function joined(runs: readonly RunData[]): RunData {
-  const last = runs.at(-1)!
-  const lists = (Object.keys(last) as (keyof RunData)[])
-    .filter((key) => Array.isArray(last[key]))
-    .map((key) => [key, [...new Set(runs.flatMap((run) => run[key] as unknown[]))]])
-  const all: RunData = { ...last, ...Object.fromEntries(lists) }
+  const union = <T>(listOf: (run: RunData) => readonly T[]) => [...new Set(runs.flatMap(listOf))]
   const live = runs.some((run) => run.live)
+
   return {
-    ...all,
-    packets: all.packets.map((packet, id) => ({ ...packet, id })),
+    ...runs.at(-1)!,
+    packets: union((run) => run.packets).map((packet, id) => ({ ...packet, id })),
+    hosts: union((run) => run.hosts),
+    observers: union((run) => run.observers),
+    panels: union((run) => run.panels),
+    stories: union((run) => run.stories),
+    snapshots: union((run) => run.snapshots),
+    paragraphs: union((run) => run.paragraphs),
+    violations: union((run) => run.violations),
+    faults: union((run) => run.faults),
+    steps: union((run) => run.steps),
+    highlights: union((run) => run.highlights),
+    votes: union((run) => run.votes),
+    entries: union((run) => run.entries),
+    voters: union((run) => run.voters),
+    beliefs: union((run) => run.beliefs),
+    captions: union((run) => run.captions),
+    contents: union((run) => run.contents),
+    skipped: union((run) => run.skipped),
+    ticks: union((run) => run.ticks),
     failure: runs.find(({ failure }) => failure !== '')?.failure ?? '',
     live,
     canAct: live,

@@ -3,7 +3,7 @@
  * from their disks, every server has every acknowledged write, and all servers agree.
  */
 import { formatId, fromUtf8, type Zxid } from '../../kernel/index.ts'
-import { KeeperErrorCode } from '../../wire/index.ts'
+import { CreateMode, KeeperErrorCode } from '../../wire/index.ts'
 import {
   formatOperation,
   type History,
@@ -21,6 +21,8 @@ import {
   type Verdict,
   violated,
 } from './verdict.ts'
+
+const EPHEMERAL_MODES: readonly number[] = [CreateMode.EPHEMERAL, CreateMode.EPHEMERAL_SEQUENTIAL]
 
 /** What clients know of one znode. */
 interface Expectation {
@@ -102,7 +104,7 @@ export function expectationsOf(history: History): Map<string, Expectation> {
     } else if (outcome === 'ok') {
       const expectation = of(answer.path ?? request.path)
       if (expectation.last === null || expectation.last.zxid < zxid) expectation.last = operation
-      if (request.kind === 'create' && (request.mode === 1 || request.mode === 3))
+      if (request.kind === 'create' && EPHEMERAL_MODES.includes(request.mode))
         expectation.isEphemeral = true
     }
   }
