@@ -15,7 +15,14 @@ import type { Job } from '../../exercises/support/reports.ts'
 import { Interrupted, type JobOptions, Runner } from '../../exercises/support/runner.ts'
 import { isPassed } from '../../exercises/support/verdict.ts'
 import { root } from '../../tools/root.ts'
-import { fileAt, git, RELEASES, VERSIONS } from '../support/releases.ts'
+import {
+  fileAt,
+  git,
+  HAS_HISTORY,
+  RELEASES,
+  skipWithoutHistory,
+  VERSIONS,
+} from '../support/releases.ts'
 import { failureOf, summaryOf } from './support.ts'
 
 /** Waits only one second for an endless loop. */
@@ -165,7 +172,10 @@ describe.each(WITH_STAGES)('a my/build/ that was saved with %s', (version) => {
   const commit = RELEASES[version]
   const release = join(scratch, commit)
 
+  skipWithoutHistory()
   beforeAll(() => {
+    if (!HAS_HISTORY) return
+
     const folders = ['exercises/build/reference', 'exercises/build/stages']
     const listing = git('ls-tree', '-r', '--name-only', commit, ...folders)
     for (const file of listing.trim().split('\n')) {

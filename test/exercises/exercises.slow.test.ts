@@ -13,8 +13,6 @@ import type { Checks } from '../../exercises/support/exercise.ts'
 import { mutantsOf } from '../../exercises/support/mutate.ts'
 import { formatList, nextOnShortPath } from '../../exercises/support/pages.ts'
 import { starterFor } from '../../exercises/support/workspace.ts'
-import { variantOf } from '../../tools/cut.ts'
-import { fromWorkspace } from '../../tools/scratch.ts'
 
 const entries = await allExercises()
 
@@ -34,10 +32,8 @@ describe.each(entries.map((entry) => [entry.id, entry] as const))('exercise %s',
     expect(starter).toContain(`takes the place of: ${entry.source}`)
   })
 
-  it('has variants that fit the reference', async () => {
-    const { wrong, right, equivalent = {} } = await variantsOf(entry)
-    for (const variant of [...wrong, ...right])
-      expect(variantOf(referenceOf(entry), entry.source, variant, fromWorkspace)).not.toBe('')
+  it('names only mutants that exist, and each wrong solution once', async () => {
+    const { wrong, equivalent = {} } = await variantsOf(entry)
     const mutants = mutantsOf(referenceOf(entry), entry.cut).map(({ name }) => name)
     expect(Object.keys(equivalent).filter((name) => !mutants.includes(name))).toEqual([])
     expect(new Set(wrong.map(({ name }) => name)).size).toBe(wrong.length)

@@ -8,12 +8,20 @@ import { typeErrors } from '../../exercises/support/types.ts'
 import { upToDate } from '../../exercises/support/workspace.ts'
 import { variantOf } from '../../tools/cut.ts'
 import { fromWorkspace, Scratch } from '../../tools/scratch.ts'
-import { fileAt, RELEASES, VERSIONS } from '../support/releases.ts'
+import {
+  fileAt,
+  HAS_HISTORY,
+  RELEASES,
+  skipWithoutHistory,
+  VERSIONS,
+  type Version,
+} from '../support/releases.ts'
 
 const entries = await allExercises()
 const runner = new Runner()
 const scratch = new Scratch()
 
+skipWithoutHistory()
 afterAll(async () => {
   scratch.close()
   await runner.close()
@@ -25,10 +33,14 @@ const KEEP_THE_NAME =
 /** Most solutions are the same in several releases, and need to run only once. */
 const passed = new Set<string>()
 
+function exercisesOf(version: Version) {
+  const folders = fileAt(version, 'exercises').split('\n')
+  return entries.filter(({ id }) => folders.includes(`${id}/`))
+}
+
 for (const version of VERSIONS) {
   const release = version === VERSIONS.at(-1) ? `${version}, the latest release,` : version
-  const folders = fileAt(version, 'exercises').split('\n')
-  const released = entries.filter(({ id }) => folders.includes(`${id}/`))
+  const released = HAS_HISTORY ? exercisesOf(version) : entries
 
   describe(`a solution that was saved with ${release}`, () => {
     it.each(released.map((entry) => [entry.id, entry] as const))('passes %s', async (id, entry) => {

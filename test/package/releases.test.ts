@@ -12,7 +12,15 @@ import * as recipes from '../../src/recipes/index.ts'
 import * as testing from '../../src/testing.ts'
 import { root } from '../../tools/root.ts'
 import { until } from '../../tools/servers.ts'
-import { git, RELEASES, VERSIONS, type Version, versionsBefore } from '../support/releases.ts'
+import {
+  git,
+  HAS_HISTORY,
+  RELEASES,
+  skipWithoutHistory,
+  VERSIONS,
+  type Version,
+  versionsBefore,
+} from '../support/releases.ts'
 import { observe } from './behaviour.ts'
 
 const today = { client, recipes, testing, createClientOn }
@@ -56,8 +64,11 @@ function programOf(name: string) {
   return { zk, r: release.recipes }
 }
 
+skipWithoutHistory()
 beforeAll(async () => {
   folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zk-releases-'))
+  if (!HAS_HISTORY) return
+
   for (const version of VERSIONS) releases.set(version, await load(RELEASES[version]))
   const settings = { 'znode.container.checkIntervalMs': 20 }
   ensemble = await testing.startEnsemble({ servers: 1, settings })

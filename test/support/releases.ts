@@ -1,5 +1,6 @@
 /** The tests of old programs, data and solutions take these releases from the Git history. */
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { beforeEach } from 'vitest'
 import { root } from '../../tools/root.ts'
 
 /** The commit of each version, oldest first. Two version numbers were released twice. */
@@ -14,11 +15,21 @@ export const RELEASES = {
   '0.6.0': '094da6b1',
   '0.7.0': 'f23e4d21',
   '0.8.0': '4a917c07',
+  '1.0.0': '2d6419e6',
 }
 
 export type Version = keyof typeof RELEASES
 
 export const VERSIONS = Object.keys(RELEASES) as Version[]
+
+/** Only the oldest release is looked up, so that a mistyped later commit still fails. */
+export const HAS_HISTORY =
+  spawnSync('git', ['cat-file', '-e', RELEASES['0.1.0']], { cwd: root }).status === 0
+
+/** Skips the tests of the calling file or group in a shallow or squashed clone. */
+export function skipWithoutHistory(): void {
+  beforeEach(({ skip }) => skip(!HAS_HISTORY, "this clone's Git history lacks the oldest release"))
+}
 
 export function versionsBefore(version: Version): Version[] {
   return VERSIONS.slice(0, VERSIONS.indexOf(version))

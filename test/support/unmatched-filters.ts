@@ -1,4 +1,4 @@
-import { parseCLI, type TestModule, type Vitest } from 'vitest/node'
+import { parseCLI, type TestCase, type TestModule, type Vitest } from 'vitest/node'
 
 /**
  * Returns a message for each word of the command that has selected no file, and for each
@@ -27,7 +27,14 @@ function isNamedBy(word: string, file: TestModule): boolean {
 
 /** `-t` sees a title behind the titles of its groups, with spaces between them. */
 function titlesRunIn(file: TestModule): string[] {
-  return [...file.children.allTests('passed')].map((test) => test.fullName.replaceAll(' > ', ' '))
+  const tests = [...file.children.allTests()].filter(hasRun)
+  return tests.map((test) => test.fullName.replaceAll(' > ', ' '))
+}
+
+/** A test that has skipped itself with a reason was selected too. */
+function hasRun(test: TestCase): boolean {
+  const result = test.result()
+  return result.state === 'passed' || (result.state === 'skipped' && result.note !== undefined)
 }
 
 function alternativesOf(pattern: RegExp | undefined): RegExp[] {
