@@ -155,9 +155,10 @@ async function agree(zk: ZooKeeper): Promise<string> {
 
 async function follow(zk: ZooKeeper): Promise<string> {
   await ensurePath(zk, '/title')
-  await using cache = new NodeCache(zk, '/title')
+  const cache = new NodeCache(zk, '/title')
   await zk.setData('/title', 'Hamlet')
   await zk.sleep(100)
+  await cache.close()
   return String(cache.content?.data)
 }
 

@@ -7,12 +7,8 @@ import { transform } from 'sucrase'
 import type { Edits } from '../../lab/world/edits.ts'
 import * as hashes from '../../src/kernel/hashes.ts'
 
-/** The files that scenes and checks can import, by their paths. */
-export interface Sources {
-  readonly texts: Readonly<Record<string, string>>
-  /** Replacements for the texts whose syntax not every browser knows. */
-  readonly lowered: Readonly<Record<string, string>>
-}
+/** The texts of the files that scenes and checks can import, by their paths. */
+export type Sources = Readonly<Record<string, string>>
 
 type Factory = (require: (name: string) => unknown, exports: object) => void
 
@@ -74,19 +70,19 @@ export class Loader {
   private require(name: string, importer: string): unknown {
     if (LIBRARIES.has(name)) return LIBRARIES.get(name)
     const path = new URL(name, `file:///${importer}`).pathname.slice(1)
-    if (Object.hasOwn(this.sources.texts, path)) return this.load(path)
+    if (Object.hasOwn(this.sources, path)) return this.load(path)
     throw new Error(`${name} cannot be imported: the book has only the files that it runs`)
   }
 
   private textOf(path: string): string {
-    const { texts, lowered } = this.sources
+    const text = this.sources[path]!
     const edit = this.edits[path]
-    if (edit !== undefined && (edit.solution !== undefined || edit.base === texts[path])) {
+    if (edit !== undefined && (edit.solution !== undefined || edit.base === text)) {
       this.edited.applied.push(path)
       return edit.text
     }
     if (edit !== undefined) this.edited.outdated.push(path)
-    return lowered[path] ?? texts[path]!
+    return text
   }
 }
 
