@@ -54,7 +54,7 @@ export class MultiLease implements AsyncDisposable {
  * @example
  * ```ts
  * await using both = await new MultiLock(zk, ['/accounts/ada', '/accounts/ben']).acquire()
- * // A broken connection interrupts the work. To resume it, see `Lease.whileHeld`.
+ * // A broken connection interrupts the work. To resume it, await each lease's `held()`.
  * await transfer(5, { signal: both.whileHeld })
  * ```
  */

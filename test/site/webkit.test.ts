@@ -43,9 +43,10 @@ async function playInWorker({ url, request }: { url: string; request: string }) 
   return { ...hashes, failure: reply.error ?? reply.answer.failure }
 }
 
-const TITLE = HAS_WEBKIT ? 'WebKit' : 'WebKit (not installed: webkit2gtk-driver and xvfb)'
+if (!HAS_WEBKIT)
+  console.warn('Skipping tests: WebKit needs the packages webkit2gtk-driver and xvfb')
 
-describe.runIf(HAS_WEBKIT)(TITLE, () => {
+describe.runIf(HAS_WEBKIT)('WebKit', () => {
   const webkit = new WebKit()
   useReader()
   beforeAll(() => webkit.start())

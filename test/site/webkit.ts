@@ -28,8 +28,6 @@ export class WebKit {
     this.driver = spawn('WebKitWebDriver', [`--port=${this.port}`], {
       env: { ...process.env, DISPLAY: `:${display}`, WEBKIT_DISABLE_COMPOSITING_MODE: '1' },
       stdio: 'ignore',
-      // The browser joins the driver's process group, so that `close` can end both.
-      detached: true,
     })
     await until('WebDriver listens', () => this.request('/status').catch(() => false))
 
@@ -51,8 +49,9 @@ export class WebKit {
     return this.request(`${this.session}/execute/sync`, { script, args: [argument] })
   }
 
+  /** The browser ends with its screen. */
   close(): void {
-    if (this.driver?.pid !== undefined) process.kill(-this.driver.pid)
+    this.driver?.kill()
     this.screen?.kill()
   }
 

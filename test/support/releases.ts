@@ -28,7 +28,12 @@ export const HAS_HISTORY =
 
 /** Skips the tests of the calling file or group in a shallow or squashed clone. */
 export function skipWithoutHistory(): void {
-  beforeEach(({ skip }) => skip(!HAS_HISTORY, "this clone's Git history lacks the oldest release"))
+  if (HAS_HISTORY) return
+
+  // Vitest's default reporter does not print the reason of a skip.
+  const reason = "this clone's Git history lacks the oldest release"
+  console.warn(`Skipping tests: ${reason}`)
+  beforeEach(({ skip }) => skip(reason))
 }
 
 export function versionsBefore(version: Version): Version[] {
