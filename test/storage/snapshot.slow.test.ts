@@ -297,6 +297,7 @@ describe('snapshots', () => {
     expect(new SnapshotReader(newDatabase(), 'stream').push(signature)).toEqual({
       kind: 'failed',
       message: 'the stream ends with "BCnWasHere" instead of "BenWasHere"',
+      isBadLength: false,
     })
     fc.assert(
       fc.property(
