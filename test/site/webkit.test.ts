@@ -12,6 +12,9 @@ import { HAS_WEBKIT, WebKit } from './webkit.ts'
 const SCENES = MENU.flatMap(([, entries]) => entries.map(({ play }) => `play=${play}`))
 const WITHOUT_BUG = EXHIBITS.map(({ play }) => `play=${play}&variant=right`)
 const FULL_RUNS = CHAPTER_SCENES.map(({ script }) => `play=${script.slice(0, 2)}`)
+/** The chapters' other figures are parts of the full runs. */
+const VARIANT_FIGURES = ['play=04&variant=late', 'play=10&variant=overtaking']
+const ADDRESSES = [...SCENES, ...WITHOUT_BUG, ...FULL_RUNS, ...VARIANT_FIGURES]
 
 /** A comment at the end of every file that a reader can edit. */
 const EDITS: Edits = Object.fromEntries(
@@ -69,7 +72,7 @@ describe.runIf(HAS_WEBKIT)('WebKit', () => {
     expect(inWebKit).toEqual(inChromium)
   }
 
-  describe.each([...SCENES, ...WITHOUT_BUG, ...FULL_RUNS])('runs %s like Chromium', (address) => {
+  describe.each(ADDRESSES)('runs %s like Chromium', (address) => {
     it("on the book's code", async () => {
       const assets = readdirSync(join(root, 'site/dist/lab/assets'))
       const worker = assets.find((name) => /^worker-.*\.js$/.test(name))
