@@ -30,3 +30,29 @@ it('the live page hides a protected znode if the user logs out while it is being
   await session.close()
   expect(error).toMatch(/^You may not read this znode/)
 })
+
+it('the live page lists a child that is created while two tabs read its parent', async () => {
+  await using ensemble = await startEnsemble({ servers: 1 })
+  const session = new LiveSession({ servers: ensemble.connectString })
+  const { zk } = session
+  await zk.create('/app')
+
+  // If a reply and the event arrive together, the shared watch fires before that read returns.
+  const getChildren = zk.getChildren.bind(zk)
+  const reads = vi.spyOn(zk, 'getChildren')
+  const firstTab = session.children('/app')
+  reads.mockImplementationOnce(async (path) => {
+    const reply = await getChildren(path, { watch: true })
+    await zk.create('/app/new')
+    await reply.watch
+    return reply
+  })
+  const secondTab = session.children('/app')
+  await Promise.all([firstTab, secondTab])
+
+  const fresh = await session.children('/app')
+  const cached = await session.children('/app')
+  await session.close()
+  expect(fresh).toEqual(['new'])
+  expect(cached).toBe(fresh)
+})

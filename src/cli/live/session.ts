@@ -61,21 +61,24 @@ export class LiveSession {
     const { zk, listings } = this
     const known = listings.get(path)
     if (known !== undefined) return known
+
     const { children, stat, watch } = await zk.getChildren(path, { watch: true })
     const sorted = sortChildren(children, stat.cversion)
     listings.set(path, sorted)
-    this.countChange(watch, () => listings.delete(path))
+
+    // Each read needs its own callback: a watch that it shares with another may have fired already.
+    void watch.then(() => {
+      listings.delete(path)
+      this.notify()
+    })
     return sorted
   }
 
   /** Counts a change when this watch fires. Repeated reads share a watch, which counts once. */
-  countChange(watch: Promise<unknown>, before?: () => void): void {
+  countChange(watch: Promise<unknown>): void {
     if (this.watches.has(watch)) return
     this.watches.add(watch)
-    void watch.then(() => {
-      before?.()
-      this.notify()
-    })
+    void watch.then(() => this.notify())
   }
 
   /** Waits until {@link changes} differs from `seen`, but at most `limit` ms. */
