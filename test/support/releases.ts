@@ -16,7 +16,7 @@ export const RELEASES = {
   '0.7.0': 'f23e4d21',
   '0.8.0': '4a917c07',
   '1.0.0': '2d6419e6',
-  '1.0.1': '4e8a7acb',
+  '1.0.1': '5bc5783a',
 }
 
 export type Version = keyof typeof RELEASES
