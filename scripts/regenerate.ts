@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { Command } from 'commander'
 import { ignoreStdioErrors } from '../src/node/log.ts'
+import { requireVite } from '../tools/vite-check.js'
 
 ignoreStdioErrors()
 
@@ -37,6 +38,7 @@ const failed: string[] = []
 for (const [name, args] of Object.entries(PARTS)) {
   if (command.args.length > 0 && !command.args.includes(name)) continue
   console.log(`\n== ${name}`)
+  if (name === 'scenarios') await requireVite()
   const { status } = spawnSync(process.execPath, args, {
     cwd: join(import.meta.dirname, '..'),
     env: { ...process.env, UPDATE_GOLDEN: '1' },

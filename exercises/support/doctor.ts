@@ -1,6 +1,7 @@
 /** Checks the installation and the learner's files, and says how to repair what is wrong. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { viteProblem } from '../../tools/vite-check.js'
 import { type Entry, root } from './catalogue.ts'
 import { changedChecks } from './changed-checks.ts'
 import { hasBegun, update } from './workspace.ts'
@@ -12,8 +13,8 @@ export interface Examination {
 }
 
 /** Examines the installation, the exercises, and the reader's files. */
-export function examine(entries: readonly Entry[]): Examination {
-  const findings = [node(), packages(), ...entries.flatMap(ofExercise)]
+export async function examine(entries: readonly Entry[]): Promise<Examination> {
+  const findings = [await node(), packages(), ...entries.flatMap(ofExercise)]
   const faults = findings.filter((finding) => finding.startsWith('✗'))
   const last =
     faults.length === 0
@@ -25,12 +26,10 @@ export function examine(entries: readonly Entry[]): Examination {
   }
 }
 
-function node(): string {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
-  const fits = major > 20 || (major === 20 && minor >= 19)
-  return fits
-    ? `✔ Node ${process.versions.node}`
-    : `✗ Node ${process.versions.node} is too old: 20.19 or later is needed`
+/** `scripts/setup.js` has already refused a Node that is too old for the exercises. */
+async function node(): Promise<string> {
+  const problem = await viteProblem()
+  return problem === null ? `✔ Node ${process.versions.node}` : `✗ ${problem}`
 }
 
 function packages(): string {

@@ -1,9 +1,13 @@
 /** Builds the lab's page, or only its simulator for Node. */
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import { build } from 'vite'
-import config from '../../lab/vite.config.ts'
+import { requireVite } from '../../tools/vite-check.js'
 import { root } from '../book/library.ts'
+
+// A static import of Vite would fail before the check could say why.
+await requireVite()
+const { build } = await import('vite')
+const { default: config } = await import('../../lab/vite.config.ts')
 
 /** Writes the page into a folder. Its links expect the site in the parent folder. */
 export async function buildLab(folder: string, { hasEditor = false } = {}): Promise<void> {

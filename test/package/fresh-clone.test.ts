@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { freePort, until } from '../../tools/servers.ts'
 import { envWithoutNpm } from './npm-env.ts'
 
@@ -52,6 +52,12 @@ function start(program: string, args: readonly string[], env: NodeJS.ProcessEnv 
   return command
 }
 
+/** Returns the path of the program. */
+function fetchNode(version: string): string {
+  const args = ['--yes', `node@${version}`, '--print', 'process.execPath']
+  return String(execFileSync('npx', args, { cwd: area, env: envWithoutNpm })).trim()
+}
+
 const exists = (file: string) => fs.existsSync(path.join(clone, file))
 
 /** The installations that have unpacked tsx, but have not ended. */
@@ -69,8 +75,7 @@ it('every command installs the packages if they are missing', () => {
 })
 
 it('Node 18 gets one line that names the version needed', () => {
-  const fetch = ['--yes', 'node@18', '--print', 'process.execPath']
-  const node = String(execFileSync('npx', fetch, { cwd: area, env: envWithoutNpm })).trim()
+  const node = fetchNode('18')
   const { scripts } = JSON.parse(fs.readFileSync(path.join(clone, 'package.json'), 'utf8'))
 
   for (const args of [CHAPTER, scripts.start.split(' ').slice(1), ['bin/zk.js']]) {
@@ -167,4 +172,39 @@ it("a server's commands do not need the course's other files and packages", () =
 
 it("the lab leaves the book's port free, under which a browser stores the reader's edits", () => {
   expect(npm(['run', 'lab', '--', '--help']).stdout).toContain('(default: 8090)')
+})
+
+describe('Node 22.11, for which npm leaves out the native part of Vite', () => {
+  const ADVICE = /Node 22\.11\.0\. Install Node 26 .* npm ci/
+  let env = {}
+
+  beforeAll(() => {
+    env = { PATH: path.dirname(fetchNode('22.11.0')) + path.delimiter + process.env['PATH'] }
+  })
+
+  it('runs the tests with packages that another Node has installed', () => {
+    expect(npm(['test', '--', 'test/quorum/majority.test.ts'], env).status).toBe(0)
+  })
+
+  it('installs the packages, and runs the commands that do not need Vite', () => {
+    fs.rmSync(path.join(clone, 'node_modules'), { recursive: true })
+
+    for (const command of ['start -- --help', 'run learn', 'run chapter 4'])
+      expect(npm(command.split(' '), env).status, command).toBe(0)
+  })
+
+  it.each(['test', 'run lab', 'run book', 'run chapter 2 -- --broken out-of-order'])(
+    'npm %s says in one line what to install',
+    (command) => {
+      const { status, stderr } = npm(command.split(' '), env)
+
+      expect(stderr.trim().split('\n')).toEqual([expect.stringMatching(ADVICE)])
+      expect(status).toBe(1)
+    },
+  )
+
+  it('the doctor says so too, and after a change of Node still asks for npm ci', () => {
+    expect(npm(['run', 'learn', 'doctor'], env).stdout).toMatch(ADVICE)
+    expect(npm(['run', 'learn', 'doctor']).stdout).toContain('Type: npm ci')
+  })
 })

@@ -97,7 +97,7 @@ function cloneAndInstall(): void {
   fs.rmSync(clone, { recursive: true, force: true })
   run('git', ['clone', '--quiet', '--config', 'core.autocrlf=true', ROOT, clone])
   const flags = ['--os=win32', '--cpu=x64', '--ignore-scripts', '--no-audit', '--no-fund']
-  run('npm', ['ci', '--prefer-offline', ...flags], { cwd: clone })
+  run('npm', ['ci', '--no-prefer-offline', ...flags], { cwd: clone })
   // Windows' npm would write a batch file for each program, in a syntax that Wine's cmd ignores.
   const vitest = '@node "%~dp0..\\vitest\\vitest.mjs" %*\r\n'
   fs.rmSync(path.join(clone, 'node_modules/.bin/vitest'))

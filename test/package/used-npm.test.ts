@@ -1,0 +1,101 @@
+/** The installation on a machine that has used npm before. The registry is a mock on loopback. */
+import { execFile, execFileSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { once } from 'node:events'
+import fs from 'node:fs'
+import http from 'node:http'
+import os from 'node:os'
+import path from 'node:path'
+import { promisify } from 'node:util'
+import { afterEach, beforeEach, expect, it } from 'vitest'
+import { CLEAN_INSTALL, npmCommand } from '../../scripts/npm.js'
+import { freePort } from '../../tools/servers.ts'
+import { envWithoutNpm } from './npm-env.ts'
+
+const replies = new Map<string, string | Buffer>()
+const registry = http.createServer((request, response) => {
+  // This lifetime stands for the months that have passed since npm filled its cache.
+  response.setHeader('cache-control', 'public, max-age=0')
+  response.end(replies.get(request.url!))
+})
+
+let folder = ''
+let address = ''
+
+beforeEach(async () => {
+  folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zookeeper-used-npm-'))
+  fs.mkdirSync(path.join(folder, 'package'))
+
+  const port = await freePort()
+  await once(registry.listen(port, '127.0.0.1'), 'listening')
+  address = `http://127.0.0.1:${port}`
+})
+
+afterEach(() => {
+  registry.close()
+  fs.rmSync(folder, { recursive: true, force: true })
+})
+
+function writeJson(file: string, value: unknown) {
+  fs.writeFileSync(path.join(folder, file), JSON.stringify(value))
+}
+
+/** Publishes a version of `tool`, and locks it without an address, as our lockfiles do. */
+function publishAndLock(version: string, { optional = false } = {}) {
+  const manifest = { name: 'tool', version }
+  writeJson('package/package.json', manifest)
+  const archive = execFileSync('tar', ['-cz', 'package'], { cwd: folder })
+  const integrity = `sha512-${createHash('sha512').update(archive).digest('base64')}`
+
+  const file = `/tool/-/tool-${version}.tgz`
+  const versions = { [version]: { ...manifest, dist: { tarball: address + file, integrity } } }
+  replies.set(file, archive)
+  replies.set('/tool', JSON.stringify({ name: 'tool', versions }))
+
+  const project = { [optional ? 'optionalDependencies' : 'dependencies']: { tool: version } }
+  const packages = { '': project, 'node_modules/tool': { version, integrity, optional } }
+  writeJson('package.json', project)
+  writeJson('package-lock.json', { lockfileVersion: 3, packages })
+}
+
+/** Returns the version that has been installed. */
+async function install(settings = {}) {
+  const env = {
+    ...envWithoutNpm,
+    npm_config_registry: address,
+    npm_config_cache: path.join(folder, 'cache'),
+    npm_config_update_notifier: 'false',
+    ...settings,
+  }
+  await promisify(execFile)(...npmCommand(CLEAN_INSTALL), { cwd: folder, env })
+
+  const manifest = fs.readFileSync(path.join(folder, 'node_modules/tool/package.json'), 'utf8')
+  return JSON.parse(manifest).version
+}
+
+it.each(['false', 'true'])(
+  'finds a version that an old cache lacks (prefer-offline=%s)',
+  async (setting) => {
+    publishAndLock('1.0.0')
+    await install()
+
+    publishAndLock('1.1.0')
+
+    expect(await install({ npm_config_prefer_offline: setting })).toBe('1.1.0')
+  },
+)
+
+it('installs optional packages although npm is set to omit them', async () => {
+  publishAndLock('1.0.0', { optional: true })
+
+  expect(await install({ npm_config_omit: 'optional' })).toBe('1.0.0')
+})
+
+it('installs from a full cache without a network', async () => {
+  publishAndLock('1.0.0')
+  await install()
+
+  await once(registry.close(), 'close')
+
+  expect(await install()).toBe('1.0.0')
+})
