@@ -11,12 +11,13 @@ import { inEverySession, watchedNode } from 'zookeeper-from-scratch/recipes'
 const [servers = '127.0.0.1:2181', path = '/app/limits'] = process.argv.slice(2)
 const quitting = new AbortController()
 process.once('SIGINT', () => quitting.abort())
+process.once('SIGTERM', () => quitting.abort())
 
 // If the session expires, the loop ends. `inEverySession` then starts it with a new client.
 try {
   await inEverySession(() => createClient({ servers }), follow, { signal: quitting.signal })
 } catch (error) {
-  // Ctrl-C ends the loop with an error too.
+  // Ctrl-C or SIGTERM ends the loop with an error too.
   if (!quitting.signal.aborted) throw error
 }
 

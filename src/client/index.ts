@@ -67,7 +67,7 @@
  * without a clock and without promises. `driver.ts` runs it on a {@link ClientHost}, and
  * `client.ts` is the API. Listeners run in their own loops and promises, never inside the machine,
  * so they cannot block the connection. The API translates paths for a chroot. The machine knows
- * only the paths of the server.
+ * only the paths of the server. `close-sequence.ts` decides in which order things end at `close`.
  *
  * Differences from Java: there is no random pause before the next server, only after a whole round;
  * a silent server may be left early (`reconnect.ts`); a request longer than `jute.maxbuffer` is

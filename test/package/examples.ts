@@ -38,10 +38,10 @@ export class Running {
     })
   }
 
-  /** Presses Ctrl-C, and resolves with the exit code. */
-  async interrupt(): Promise<number | null> {
+  /** Presses Ctrl-C or sends another signal, and resolves with the exit code. */
+  async interrupt(signal: NodeJS.Signals = 'SIGINT'): Promise<number | null> {
     const ended = new Promise<number | null>((resolve) => this.child.once('exit', resolve))
-    this.child.kill('SIGINT')
+    this.child.kill(signal)
     return ended
   }
 }

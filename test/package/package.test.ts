@@ -377,7 +377,7 @@ describe('the examples', () => {
     await anna.prints('anna does a piece of work')
     const ben = start('ben')
     await ben.prints('ben waits for its turn')
-    expect(await anna.interrupt()).toBe(0)
+    expect(await anna.interrupt('SIGTERM')).toBe(0)
     await ben.prints('ben does a piece of work')
     expect(await ben.interrupt()).toBe(0)
   })
