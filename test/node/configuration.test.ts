@@ -152,6 +152,23 @@ describe('a standalone zoo.cfg', () => {
     ).toBe('127.0.0.1')
   })
 
+  it('accepts an IPv6 address in brackets, as Java does', () => {
+    const lines = [
+      'dataDir=$',
+      'clientPort=2181',
+      'clientPortAddress=[::1]',
+      'admin.serverAddress=[::]',
+      'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+      'metricsProvider.httpHost=[::1]',
+    ]
+
+    expect(load({ cfg: lines.join('\n') })).toMatchObject({
+      peer: { clientPortAddress: '::1' },
+      admin: { address: '::' },
+      prometheus: { host: '::1' },
+    })
+  })
+
   it('may change how many lists of children are cached', () => {
     const cached = (line: string) =>
       requestRules(load({ cfg: `dataDir=$\n${line}\n` }).peer).cachedChildLists

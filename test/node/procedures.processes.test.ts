@@ -259,11 +259,11 @@ describe.runIf(process.platform === 'linux')('the manual, on Linux', { timeout: 
     expect(await hosts.type(server, 'cat backup')).toBe('new')
   })
 
-  it('notices a server that runs on its clientPortAddress', async () => {
+  it.each(['127.0.0.2', '[::ffff:127.0.0.2]'])('notices a server that runs on %s', async (host) => {
     const { hosts, server } = await stoppedHost({ accepted: 5, current: 5 })
     await hosts.type(server, PREPARE_BACKUP + ADD_EPOCHS + SEND)
 
-    const lines = `clientPortAddress=127.0.0.2 clientPort=${await listenAt('127.0.0.2')}`
+    const lines = `'clientPortAddress=${host}' clientPort=${await listenAt('127.0.0.2')}`
     await hosts.type(server, `printf '\\n%s' ${lines} >> zoo.cfg`)
     await hosts.expectRefusal(server, REPLACE, 'the server is running')
   })

@@ -16,6 +16,7 @@ import {
 } from '../../quorum/index.ts'
 import type { Log } from '../log.ts'
 import { propertyPath, renameFile, syncFolder } from '../platform.ts'
+import { withoutBrackets } from './brackets.ts'
 import { decodeText } from './text-file.ts'
 
 /**
@@ -107,7 +108,8 @@ export class DynamicFiles {
 
   /** An operator may rely on `clientPortAddress` to keep the plain port closed. */
   private warnIfPortHasMoved(zooCfg: string): void {
-    const before = parseProperties(zooCfg).findLast(({ key }) => key === 'clientPortAddress')?.value
+    const setting = parseProperties(zooCfg).findLast(({ key }) => key === 'clientPortAddress')
+    const before = setting && withoutBrackets(setting.value)
     const { clientAddress } = parseServerLine(`server.${this.myid}`, this.ownLine)
     if (before === undefined || clientAddress === null || clientAddress.host === before) return
     const { host, port } = clientAddress
