@@ -36,9 +36,8 @@ let image: { readonly Entrypoint: string[]; readonly Cmd: string[] }
 
 beforeAll(() => {
   // A stand-in for Node's official image, so that no registry is needed.
-  const debian = path.join(CACHE, 'debian')
-  if (!fs.existsSync(debian))
-    sh(`debootstrap --variant=minbase bookworm draft; mv draft '${debian}'`)
+  const debian = path.join(CACHE, 'debian-trixie')
+  if (!fs.existsSync(debian)) sh(`debootstrap --variant=minbase trixie draft; mv draft '${debian}'`)
   sh(`
     (umask 027; tar -xzf '${ARCHIVE}' --no-same-permissions)
     base=$(${BUILDAH} from scratch); root=$(${BUILDAH} mount $base)
