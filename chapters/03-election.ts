@@ -44,6 +44,8 @@ const twoElections = story('Who votes for whom', { notes: [] }, async (sim, narr
 
   async function predictLeader() {
     const candidates = connected(sim)
+    if (candidates.length === 0) return say('No server can reach a quorum, so none can be elected.')
+
     await sim.until(() => !!workingLeader(sim) || candidates.every(({ mode }) => mode === null))
     const { start, whyItLeads } = explain.election(sim, candidates)
     ask(`${start} Which server will lead?`, candidates.map(String), 'log *')

@@ -4,6 +4,7 @@ import type { SimulatedProcess } from '../../src/simulator/index.ts'
 import { serverOf } from '../06-sessions/hold.ts'
 
 export function eventCount(events: number, sales: number): string {
+  if (events === 0 && sales === 0) return 'No sale has been confirmed yet.'
   if (events === 0) return 'No watch was set when the seat changed.'
   if (events === sales) return 'A watch fires once, but each read has set a new one.'
   return (

@@ -89,6 +89,7 @@ describe('the narration follows the run', () => {
       '/seat-3 belongs to Cleo',
     ],
     ['00-first-steps', 'old.powerOff()', 'servers[0]!.powerOff()', 'Answer: Yes, after a pause.'],
+    ['03-election', 's3.start()', '', 'No server can reach a quorum'],
     ['04-zab', 'sim.heal()', 'say(6 * 7); sim.heal()', ' 42 '],
     [
       '06-sessions',
@@ -107,5 +108,12 @@ describe('the narration follows the run', () => {
     ],
   ])('in %s, with another line for %s', async (name, line, replacement, sentence) => {
     expect(await played(`chapters/${name}.ts`, line, replacement)).toContain(sentence)
+  })
+
+  it('in 07-watches, if the story does not await its sales', async () => {
+    const source = fileAt('chapters/07-watches.ts').replace(/await (?=sell\('(Ben|Cleo))/g, '')
+    const run = await playEdited({ source })
+
+    expect(textOf(run.chapter, [run.played])).toContain('No sale has been confirmed yet.')
   })
 })

@@ -33,12 +33,12 @@ it('elected-worker: a standby takes over, and a replaced worker does no more wor
     const work: string[] = []
     let newest = 0n
     for (const name of ['anna', 'ben']) {
-      let epoch = -1n
+      let token = -1n
       void start(sim, main, name, (line) => {
-        epoch = BigInt(/in epoch (\d+)/.exec(line)?.[1] ?? epoch)
+        token = BigInt(/fencing token (\d+)/.exec(line)?.[1] ?? token)
         if (!line.endsWith('does a piece of work')) return
-        expect(epoch).toBeGreaterThanOrEqual(newest)
-        newest = epoch
+        expect(token).toBeGreaterThanOrEqual(newest)
+        newest = token
         work.push(name)
       })
     }
@@ -70,7 +70,7 @@ describe("elected-worker with a job of the reader's", () => {
       }
       await sim.until(() => jobsBegun() >= 4)
 
-      expect(lines.filter((line) => line.includes('in epoch'))).toHaveLength(1)
+      expect(lines.filter((line) => line.includes('fencing token'))).toHaveLength(1)
     })
   })
 
