@@ -20,7 +20,7 @@ import { Outputs } from './book/outputs.ts'
 import type { Drawing } from './diagrams/drawing.ts'
 import { galleryOf } from './diagrams/gallery.ts'
 import { plainSvg } from './diagrams/plain-svg.ts'
-import { CLEAN_INSTALL, npmCommand } from './npm.js'
+import { cleanInstallCommand } from './npm.js'
 
 ignoreStdioErrors()
 
@@ -128,7 +128,8 @@ function isCurrent(drawing: Drawing): boolean {
 function installMermaid(): void {
   if (existsSync(join(folder, 'node_modules/.bin/mmdc'))) return
   console.log('Installing mermaid-cli (only needed once) …')
-  run(...npmCommand([...CLEAN_INSTALL, '--prefix', folder]))
+  const [program, args] = cleanInstallCommand(folder)
+  run(program, [...args, '--prefix', folder])
 }
 
 function findBrowser(): string {

@@ -75,6 +75,7 @@ it.skipIf(process.platform === 'win32')('leaves no npm behind after Ctrl-C', asy
   onTestFinished(() => rmSync(folder, { recursive: true }))
   // Like npm during its downloads, this goes on after the signal.
   const npm = `#!${process.execPath}
+    if (process.argv[2] === 'ping') process.exit()
     process.on('SIGINT', () => {})
     console.error(process.pid)
     setTimeout(() => {}, 60_000)`

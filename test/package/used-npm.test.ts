@@ -8,21 +8,35 @@ import os from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { CLEAN_INSTALL, npmCommand } from '../../scripts/npm.js'
 import { freePort } from '../../tools/servers.ts'
 import { envWithoutNpm } from './npm-env.ts'
 
+/** This runs in a process of its own, because it blocks while it waits for the registry. */
+const INSTALL = `
+  import { execFileSync } from 'node:child_process'
+  import { cleanInstallCommand } from "${new URL('../../scripts/npm.js', import.meta.url)}"
+  execFileSync(...cleanInstallCommand('.'))`
+
+let isOnline = true
+const failedRequests: string[] = []
 const replies = new Map<string, string | Buffer>()
 const registry = http.createServer((request, response) => {
+  if (!isOnline) {
+    failedRequests.push(request.url!)
+    request.socket.destroy()
+    return
+  }
+
   // This lifetime stands for the months that have passed since npm filled its cache.
   response.setHeader('cache-control', 'public, max-age=0')
-  response.end(replies.get(request.url!))
+  response.end(replies.get(request.url!) ?? '{}')
 })
 
 let folder = ''
 let address = ''
 
 beforeEach(async () => {
+  isOnline = true
   folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zookeeper-used-npm-'))
   fs.mkdirSync(path.join(folder, 'package'))
 
@@ -67,7 +81,8 @@ async function install(settings = {}) {
     npm_config_update_notifier: 'false',
     ...settings,
   }
-  await promisify(execFile)(...npmCommand(CLEAN_INSTALL), { cwd: folder, env })
+  const args = ['--input-type=module', '--eval', INSTALL]
+  await promisify(execFile)(process.execPath, args, { cwd: folder, env })
 
   const manifest = fs.readFileSync(path.join(folder, 'node_modules/tool/package.json'), 'utf8')
   return JSON.parse(manifest).version
@@ -95,7 +110,9 @@ it('installs from a full cache without a network', async () => {
   publishAndLock('1.0.0')
   await install()
 
-  await once(registry.close(), 'close')
+  isOnline = false
 
   expect(await install()).toBe('1.0.0')
+  // With as many packages as we have, failed requests make npm 10 give up.
+  expect(failedRequests).not.toContain('/tool')
 })
