@@ -111,7 +111,7 @@
  * The simulator does not model corrupted bytes (TCP and the log have checksums), disks that lose
  * synced data (except with `lieFor`), or a process that dies in the middle of a step.
  *
- * Chapter: `chapters/15-testing.md`, after an introduction in `chapters/10-ensemble.md`.
+ * Chapter: `chapters/15-testing.md`. `chapters/10-ensemble.md` explains what a host is.
  * Source: the approach of FoundationDB's simulation and TigerBeetle's VOPR; the invariants of Zab,
  * DSN 2011, and of the TLA+ specifications of ZooKeeper.
  *
