@@ -17,6 +17,7 @@ export const RELEASES = {
   '0.8.0': '4a917c07',
   '1.0.0': '2d6419e6',
   '1.0.1': '5bc5783a',
+  '1.0.2': '74f62b98',
 }
 
 export type Version = keyof typeof RELEASES
