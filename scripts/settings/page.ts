@@ -67,6 +67,7 @@ server. Most work as in ZooKeeper. Some [have no effect](#settings-that-have-no-
   settings, the server warns and uses the default.
 - Each setting with the prefix \`ssl.\` has a counterpart with the prefix \`ssl.quorum.\`, for the
   connections between servers.
+- An empty address for a port means loopback.
 - The items of a list are separated by commas. A \`*\` at the end of a name stands for any ending.
 
 <!-- Made from src/node/config/known-settings.ts by \`npm run regenerate settings\`. -->

@@ -1,6 +1,7 @@
 import fs from 'node:fs'
 import { sep } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { readClientAddresses } from '../../src/node/config/client-addresses.ts'
 import {
   InvalidConfiguration,
   loadConfiguration,
@@ -167,6 +168,38 @@ describe('a standalone zoo.cfg', () => {
       admin: { address: '::' },
       prometheus: { host: '::1' },
     })
+  })
+
+  it('opens the HTTP ports only on loopback if their addresses are empty, as Java does', () => {
+    const lines = [
+      'dataDir=$',
+      'admin.serverAddress=',
+      'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+      'metricsProvider.httpHost=',
+    ]
+
+    expect(load({ cfg: lines.join('\n') })).toMatchObject({
+      admin: { address: '127.0.0.1' },
+      prometheus: { host: '127.0.0.1' },
+    })
+  })
+
+  it.each([
+    ['secureClientPortAddress=', '127.0.0.1'],
+    ['', '0.0.0.0'],
+  ])('with the line "%s", has its TLS port on %s', (line, address) => {
+    fs.writeFileSync(file, `dataDir=${root}\nsecureClientPort=2281\n${line}`)
+
+    expect(readClientAddresses(file, new Map()).secureClientPortAddress).toBe(address)
+  })
+
+  it('warns that preferIPv4Stack does not close IPv6', () => {
+    const cfg = 'dataDir=$\nclientPort=2181'
+    const warningsWith = (value: boolean) =>
+      load({ cfg }, { JVMFLAGS: `-Djava.net.preferIPv4Stack=${value}` }).warnings
+
+    expect(warningsWith(true)).toEqual([expect.stringContaining('is open to IPv6 too')])
+    expect(warningsWith(false)).toEqual([])
   })
 
   it('may change how many lists of children are cached', () => {
@@ -534,4 +567,13 @@ describe('an invalid configuration', () => {
       'none.cfg file is missing: create it, or name another one',
     )
   })
+})
+
+it.each([
+  [5, 1000],
+  [1500, 1500],
+])('cnxTimeout=%i allows %i ms, which must cover a TLS handshake', (setting, cnxTimeout) => {
+  const { peer } = load({ cfg: `${THREE}cnxTimeout=${setting}`, myid: '1' })
+
+  expect(peer.timings).toMatchObject({ cnxTimeout })
 })

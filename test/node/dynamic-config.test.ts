@@ -64,6 +64,16 @@ describe('the dynamic configuration files', () => {
     expect(logs).toEqual(expected)
   })
 
+  it('do not warn if the line keeps an empty clientPortAddress on loopback', async () => {
+    const { file } = folderWith(['clientPort=2181', 'clientPortAddress='])
+    const logs: string[] = []
+    const files = new DynamicFiles(file, 2n, '', (_, message) => logs.push(message))
+
+    await files.write(`${MEMBERS};127.0.0.1:2181\nversion=1`, null)
+
+    expect(logs).toEqual([])
+  })
+
   it('persist the current and the proposed configuration', async () => {
     const { file, read, names } = folderWith(['clientPort=2181', ...MEMBERS.split('\n')])
     const before = read('')

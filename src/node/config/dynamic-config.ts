@@ -16,7 +16,7 @@ import {
 } from '../../quorum/index.ts'
 import type { Log } from '../log.ts'
 import { propertyPath, renameFile, syncFolder } from '../platform.ts'
-import { withoutBrackets } from './brackets.ts'
+import { listenAddress } from './listen-address.ts'
 import { decodeText } from './text-file.ts'
 
 /**
@@ -109,15 +109,17 @@ export class DynamicFiles {
   /** An operator may rely on `clientPortAddress` to keep the plain port closed. */
   private warnIfPortHasMoved(zooCfg: string): void {
     const setting = parseProperties(zooCfg).findLast(({ key }) => key === 'clientPortAddress')
-    const before = setting && withoutBrackets(setting.value)
     const { clientAddress } = parseServerLine(`server.${this.myid}`, this.ownLine)
-    if (before === undefined || clientAddress === null || clientAddress.host === before) return
+    if (setting === undefined || clientAddress === null) return
+
+    const before = listenAddress(setting.value)
     const { host, port } = clientAddress
+    if (host === before) return
     this.log(
       'warn',
-      `The server line has replaced clientPortAddress=${before}: clients can now connect at ` +
-        `${formatPlace(host, port)}. To undo that, use reconfig -add with a line that ends in ` +
-        `;${formatPlace(before || '127.0.0.1', port)}`,
+      `The server line has replaced clientPortAddress=${setting.value}: clients can now ` +
+        `connect at ${formatPlace(host, port)}. To undo that, use reconfig -add with a line ` +
+        `that ends in ;${formatPlace(before, port)}`,
     )
   }
 
