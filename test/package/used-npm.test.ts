@@ -37,6 +37,7 @@ let address = ''
 
 beforeEach(async () => {
   isOnline = true
+  failedRequests.length = 0
   folder = fs.mkdtempSync(path.join(os.tmpdir(), 'zookeeper-used-npm-'))
   fs.mkdirSync(path.join(folder, 'package'))
 
@@ -114,5 +115,18 @@ it('installs from a full cache without a network', async () => {
 
   expect(await install()).toBe('1.0.0')
   // With as many packages as we have, failed requests make npm 10 give up.
+  expect(failedRequests).not.toContain('/tool')
+})
+
+it('notices a missing network with npm 10.8, which answers a ping from its cache', async () => {
+  const args = ['--yes', '--package=npm@10.8.2', '--call', 'command -v npm']
+  const npm = execFileSync('npx', args, { cwd: folder, env: envWithoutNpm, encoding: 'utf8' })
+  const oldNpm = { PATH: path.dirname(npm) + path.delimiter + process.env['PATH'] }
+  publishAndLock('1.0.0')
+  await install(oldNpm)
+
+  isOnline = false
+
+  expect(await install(oldNpm)).toBe('1.0.0')
   expect(failedRequests).not.toContain('/tool')
 })
