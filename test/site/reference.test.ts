@@ -1,0 +1,24 @@
+/** The API reference in a reader's own folder. Run `npm run site` first, which installs TypeDoc. */
+import { execFileSync } from 'node:child_process'
+import fs from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, expect, it } from 'vitest'
+import { root } from '../../tools/root.ts'
+import { tempFolder } from '../../tools/temp-folder.ts'
+
+const downloads = tempFolder('zk-downloads-')
+afterAll(() => fs.rmSync(downloads, { recursive: true }))
+
+const pagesIn = (folder: string) => fs.readdirSync(join(folder, 'site/pages/api'))
+
+it('has all its pages in a folder whose name has brackets', () => {
+  const copy = join(downloads, '[CS 425] course (1)')
+  const files = execFileSync('git', ['ls-files'], { cwd: root, encoding: 'utf8' })
+  for (const file of files.trim().split('\n')) fs.cpSync(join(root, file), join(copy, file))
+  for (const packages of ['node_modules', 'site/node_modules'])
+    fs.symlinkSync(join(root, packages), join(copy, packages), 'junction')
+
+  execFileSync(process.execPath, ['reference.js'], { cwd: join(copy, 'site') })
+
+  expect(pagesIn(copy)).toEqual(pagesIn(root))
+})
