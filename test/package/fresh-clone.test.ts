@@ -203,6 +203,12 @@ describe('Node 22.11, for which npm leaves out the native part of Vite', () => {
     },
   )
 
+  it('--broken has left no scratch folder in my/', () => {
+    const names = exists('my') ? fs.readdirSync(path.join(clone, 'my')) : []
+
+    expect(names.filter((name) => name.startsWith('.scratch-'))).toEqual([])
+  })
+
   it('the doctor says so too, and after a change of Node still asks for npm ci', () => {
     expect(npm(['run', 'learn', 'doctor'], env).stdout).toMatch(ADVICE)
     expect(npm(['run', 'learn', 'doctor']).stdout).toContain('Type: npm ci')
