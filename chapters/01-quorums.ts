@@ -15,15 +15,16 @@ import { chapter, outcomeOf, story } from './support/story.ts'
 const overlap = story('Two quorums of five servers', { servers: 5 }, async (sim, narration) => {
   const { say, ask, answer, highlight, quietly } = narration
   const servers = (...ids: number[]) => ids.map((id) => sim.server(id))
+  const seat = '/seat-1'
   const ada = await quietly(() => sim.client('Ada', { servers: servers(5) }))
   await quietly(() => sim.sleep(20))
 
   // The first quorum stores Ada's sale.
   sim.partition(...servers(1, 2))
   say('Ada asks for seat 1. A sale needs a quorum: more than half of the servers.', 'Ada')
-  const first = await outcomeOf(ada.create('/seat-1', { data: 'Ada' }))
+  const first = await outcomeOf(ada.create(seat, { data: 'Ada' }))
   await sim.sleep(20)
-  const stored = sim.servers.filter((server) => server.hasLogged('/seat-1'))
+  const stored = sim.servers.filter((server) => server.hasLogged(seat))
   highlight({ 'stored the sale': stored })
   const sale = `The sale is stored on ${names(stored)}, and Ada hears "${first}".`
   say(sale, 'log * Ada', 'containsQuorum')
@@ -39,7 +40,7 @@ const overlap = story('Two quorums of five servers', { servers: 5 }, async (sim,
 
   const leader = await quietly(() => stableLeader(sim))
   const ben = await quietly(() => sim.client('Ben', { servers: running }))
-  const second = await outcomeOf(ben.create('/seat-1', { data: 'Ben' }))
+  const second = await outcomeOf(ben.create(seat, { data: 'Ben' }))
   const shared = running.filter((server) => stored.includes(server))
   const reason = explain.overlap(second, shared, leader)
   answer(second === 'ok' ? 'Yes' : 'No', reason, `${shared[0] ?? 'Ben'}`, 'containsQuorum')

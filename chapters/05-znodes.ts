@@ -44,7 +44,7 @@ const queue = story('The leader works out names and versions', async (sim, narra
   const lower = () => outcomeOf(app.setData('/free', '39', { version: 0 }))
   const outcomes = await Promise.all([lower(), lower()])
   await sim.serving()
-  say(explain.race(leader, outcomes), 'tree * /free', 'nextVersion')
+  say(explain.race(leader, outcomes, '/free'), 'tree * /free', 'nextVersion')
 })
 
 const others = [replayRequests, replayTransactions, stat, kinds, outstanding, permissions]

@@ -17,10 +17,10 @@ const tunnel = story('A client falls silent', async (sim, narration) => {
   const timeout = 4000
   const app = await quietly(() => sim.client('app', { servers: sim.followers, timeout }))
   const phone = sim.process('app')
-  await quietly(() => app.create('/hold-7', { mode: 'EPHEMERAL', data: 'app' }))
+  const { path } = await quietly(() => app.create('/hold-7', { mode: 'EPHEMERAL', data: 'app' }))
   await sim.serving()
   say(
-    'The app holds seat 7 with the ephemeral znode /hold-7, which lasts as long as its session. ' +
+    `The app holds seat 7 with the ephemeral znode ${path}, which lasts as long as its session. ` +
       `The session timeout is ${seconds(app.state().timeout)}, and each ping resets the ` +
       'leader’s timer to that, rounded up to the leader’s next tick, which comes every 0.5 s.',
     'timer app',
@@ -28,27 +28,28 @@ const tunnel = story('A client falls silent', async (sim, narration) => {
 
   phone.disconnect()
   await sim.sleep(2000)
-  const where = `The app is ${app.state().session} at ${serverOf(app)}, and ${whoHolds(sim)}.`
+  const holder = whoHolds(sim, path)
+  const where = `The app is ${app.state().session} at ${serverOf(app)}, and ${holder}.`
   say(`A session does not end with its connection. ${where}`, 'app', 'touchSession')
 
   // The app sends a last request, and the phone enters a tunnel.
-  await quietly(() => app.exists('/hold-7'))
-  const lastMessage = sim.now
+  const lastMessage = await quietly(() => app.exists(path).then(() => sim.now))
   phone.partition()
-  ask('When does /hold-7 go?', ['At once', 'When the timer runs out', 'Not at all'], 'timer app')
+  ask(`When does ${path} go?`, ['At once', 'When the timer runs out', 'Not at all'], 'timer app')
 
   // The tunnel ends when the hold is gone, or after six seconds.
-  const deletions = await deletionsOfHold(sim, 6000)
-  const { choice, reason } = explain.endOfHold(sim, app, deletions, lastMessage)
+  const deletions = await deletionsOfHold(sim, 6000, path)
+  const { choice, reason } = explain.endOfHold(sim, app, deletions, lastMessage, path)
   answer(choice, reason, 'tree *', 'update')
-  if (deletions.length > 0) table(explain.deletionTable(deletions))
+  if (deletions.length > 0) table(explain.deletionTable(deletions, path))
 
   const bob = await quietly(() => sim.client('bob'))
-  const outcome = await outcomeOf(bob.create('/hold-7', { mode: 'EPHEMERAL', data: 'bob' }))
+  const outcome = await outcomeOf(bob.create(path, { mode: 'EPHEMERAL', data: 'bob' }))
   phone.heal()
   phone.resume()
   await sim.sleep(1000)
-  say(`Bob asked for the seat, and got ${outcome}. ${explain.stateOfApp(sim, app)}`, 'app')
+  const state = explain.stateOfApp(sim, app, path, phone)
+  say(`Bob asked for the seat, and got ${outcome}. ${state}`, 'app')
 })
 
 const others = [firstVersion, secondVersion, deadline, givesUp, isolated, password, ids, local]

@@ -30,7 +30,7 @@ const once = story('One watch, two changes', async (sim, { say, ask, answer, qui
     const { data, watch } = await board.getData('/seat-1', { watch: true })
     const reads = shown.push(`${data}`)
     // Two reads without a change between them share one watch on the server, and one event.
-    void watch.then(({ type }) => reads === shown.length && events.push(type))
+    void watch?.then(({ type }) => reads === shown.length && events.push(type))
   }
   say(
     'A board shows who has seat 1. Each of its reads sets a watch, which asks its server for an ' +

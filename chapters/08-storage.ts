@@ -50,7 +50,8 @@ const blackout = story('The power fails everywhere', view, async (sim, narration
 
   const leader = await stableLeader(sim)
   const kept = ['/seat-1', '/seat-2'].filter((seat) => leader.dataOf(seat) !== null)
-  answer(choices[kept.length]!, explain.recovery(leader, down, outcome), 'tree *', 'supersedes')
+  const reason = explain.recovery(leader, down, outcome, '/seat-2')
+  answer(choices[kept.length]!, reason, 'tree *', 'supersedes')
 })
 
 const others = [withoutSync, withSync, groupCommit, bytes, damage, snapshots, ...catchingUp]

@@ -4,6 +4,7 @@
  *
  *     npx tsx chapters/10-ensemble.ts --story 1
  */
+import { serverOf } from './06-sessions/hold.ts'
 import { about, showDisksAndTrees, withBugs } from './10-ensemble/about.ts'
 import * as explain from './10-ensemble/explanations.ts'
 import { race, readAfterWrite } from './10-ensemble/order.ts'
@@ -16,6 +17,7 @@ const sale = story('One write, from socket to socket', { observers: 1 }, async (
   const leader = await sim.leader()
   const home = sim.followers[1]!
   const app = await quietly(() => sim.client('app', { servers: [home] }))
+  const appServer = sim.servers.find(({ name }) => name === serverOf(app))!
   await quietly(() => sim.sleep(20))
   const disks = () => sim.servers.filter((server) => server.hasLogged('/seat-1'))
   const trees = () => sim.servers.filter((server) => server.dataOf('/seat-1') !== null)
@@ -23,7 +25,7 @@ const sale = story('One write, from socket to socket', { observers: 1 }, async (
 
   const observers = sim.servers.filter(({ mode }) => mode === 'observer')
   say(
-    `The app is connected to the ${home.mode} ${home}, and sends it a write. ` +
+    `The app is connected to the ${appServer.mode} ${appServer}, and sends it a write. ` +
       `Only the leader, ${leader}, can put a write in order. An observer (${names(observers)}) ` +
       'gets every write, but is not one of the voters.',
     'app',
@@ -35,13 +37,13 @@ const sale = story('One write, from socket to socket', { observers: 1 }, async (
   say(`${progress} ${rule}`, 'log * Ada', 'narrated')
 
   await sim.until(() => trees().includes(leader))
-  const choices = [...new Set([home.name, leader.name, 'None'])]
+  const choices = [...new Set([appServer.name, leader.name, 'None'])]
   const commit = `A majority of the voters has the sale on disk, so ${leader} has committed it.`
   ask(`${commit} Which server will reply to the app?`, choices, `count ${leader}`, 'narrated')
 
   const outcome = await reply
   if (outcome !== 'ok') await stableLeader(sim)
-  const { choice, reason, focus } = explain.reply(home, outcome, trees().length)
+  const { choice, reason, focus } = explain.reply(appServer, outcome, trees().length, '/seat-1')
   answer(choice, reason, focus, 'commit')
   await sim.sleep(20)
 })

@@ -26,9 +26,11 @@ const twoSites = story('Servers in two data centres', size, async (sim, narratio
   say(`Data centre A has ${listOf(a)}, and B has ${listOf(b)}. ${old} leads.`, `${old}`)
 
   sim.partition(...a)
+  const cutAt = sim.now
   ask('Which data centre will keep serving?', ['Neither', 'A', 'B', 'Both'], 'side *')
   await sim.sleep(4000)
-  answer(explain.whichServes(sim, a, b), explain.votes(sim, a, b), 'side *', 'containsQuorum')
+  const reason = explain.votes(sim, a, b, cutAt)
+  answer(explain.whichServes(sim, a, b, cutAt), reason, 'side *', 'containsQuorum')
   table(explain.roleTable(sim))
 
   sim.heal()

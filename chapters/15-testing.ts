@@ -19,13 +19,14 @@ const missingTest: Script = async (sim, { say, ask, answer, showLogs, quietly })
   await ben.create('/seat-1', { data: 'Ben' })
   await sim.sleep(20)
   const aim = 'This test looks for a real bug, and checks that all servers have the same tree.'
-  say(`${aim} ${explain.withoutFault(sim)}`, 'tree * /seat-1')
+  say(`${aim} ${explain.withoutFault(sim, '/seat-1')}`, 'tree * /seat-1')
 
   // The first fault: the leader is cut off, with a write in flight.
   old.partition()
-  void outcomeOf(ada.create('/seat-2', { data: 'Ada' }))
+  const sale = { seat: '/seat-2', buyer: 'Ada' }
+  void outcomeOf(ada.create(sale.seat, { data: sale.buyer }))
   await sim.sleep(50)
-  say(explain.writeInFlight(sim), `log ${old}`)
+  say(explain.writeInFlight(sim, sale), `log ${old}`)
 
   // The other servers elect a leader, and sell another seat.
   await quietly(() => sim.sleep(4000))
@@ -33,14 +34,15 @@ const missingTest: Script = async (sim, { say, ask, answer, showLogs, quietly })
   sim.heal()
   old.resume()
   const leader = await stableLeader(sim)
-  const state = explain.beforeRestart(sim, old, leader)
+  const state = explain.beforeRestart(sim, old, leader, sale)
   ask(`${state} Will all agree after ${old} restarts?`, ['Yes', 'No'], `log ${old}`)
 
   // The second fault: a restart, which rebuilds the tree from the log.
   await old.restart()
   await quietly(() => stableLeader(sim))
-  const owners = new Set(sim.servers.map((server) => server.dataOf('/seat-2')))
-  answer(owners.size === 1 ? 'Yes' : 'No', explain.afterRestart(sim, old, leader), `tree ${old}`)
+  const owners = new Set(sim.servers.map((server) => server.dataOf(sale.seat)))
+  const reason = explain.afterRestart(sim, old, leader, sale)
+  answer(owners.size === 1 ? 'Yes' : 'No', reason, `tree ${old}`)
   showLogs()
 }
 

@@ -33,17 +33,16 @@ const crash = raftStory('What Raft does with an inherited write', async (sim, pr
   cleo.buy()
   await sim.sleep(50)
   old.powerOff()
-  const holders = names(sim.servers.filter((server) => server.hasLogged('/Ben')))
+  const holders = names(sim.servers.filter((server) => server.hasLogged(`/${ben.name}`)))
   const question = 'How is it committed: by itself, once a majority has it, or with a newer entry?'
   const choices = ['By itself', 'With a newer entry']
   ask(`Ben’s entry is on ${holders}. ${question}`, choices, `log ${heir}`)
 
   const committed = () => probe.logOf(heir).filter(({ isCommitted }) => isCommitted)
-  await sim.until(() => committed().some(({ name }) => name === 'Ben'))
+  await sim.until(() => committed().some(({ name }) => name === ben.name))
   const last = committed().at(-1)!
-  const isInherited = probe.termOf(heir) > probe.termOf(old)
   const leader = await stableLeader(sim)
-  const { choice, reason } = explain.commit(last, isInherited, old, leader)
+  const { choice, reason } = explain.commit(last, probe.hasCountedEarlierTerm, old, leader)
   answer(choice, reason, `log ${leader}`, 'advanceCommit')
 
   sim.heal()
@@ -51,7 +50,7 @@ const crash = raftStory('What Raft does with an inherited write', async (sim, pr
   old.resume()
   await stableLeader(sim)
   await sim.sleep(50)
-  say(explain.cleosSale(sim, old), `log ${old}`, 'onAppendEntries')
+  say(explain.cleosSale(sim, old, cleo.name), `log ${old}`, 'onAppendEntries')
 })
 
 export default chapter(import.meta.url, [crash, ...comparisons], about)

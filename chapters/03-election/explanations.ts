@@ -12,7 +12,8 @@ export function sale(sim: Simulator, leader: SimulatedServer, seat: string, buye
 /** Call it before the election, which changes the candidates' histories. */
 export function election(sim: Simulator, candidates: readonly SimulatedServer[]) {
   const incumbent = workingLeader(sim)
-  const votes = candidates.map(firstVoteOf)
+  const voters = candidates.filter(({ id }) => id <= sim.ensemble.options.servers)
+  const votes = voters.map(firstVoteOf)
   const facts = votes.map(({ text }) => text).join(' ')
 
   return {

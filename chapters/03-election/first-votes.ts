@@ -17,7 +17,9 @@ export function whyItWon(
   const [best, second] = votes.toSorted(
     (a, b) => b.epoch - a.epoch || b.length - a.length || b.server.id - a.server.id,
   )
-  if (best?.server !== leader || second === undefined)
+  const wasCandidate = votes.some(({ server }) => server === leader)
+  if (!wasCandidate || second === undefined) return 'A quorum has voted for it.'
+  if (best?.server !== leader)
     return 'A quorum has voted for it, although another server had a better vote.'
 
   const adopted = `${second.server} has changed its vote to ${leader}`

@@ -14,10 +14,11 @@ export function cleosNumber(cleo: string, ben: string): string {
   return `Cleo has ${cleo}. ${reason}`
 }
 
-export function race(leader: SimulatedServer, outcomes: readonly string[]): string {
+export function race(leader: SimulatedServer, outcomes: readonly string[], path = '/free'): string {
+  const sales = ['No sale', 'One sale', 'Two sales'][outcomes.length] ?? `${outcomes.length} sales`
   const result =
-    `Two sales tried to lower /free at once, and got ${outcomes.join(' and ')}. ` +
-    `It is now ${leader.dataOf('/free')}.`
+    `${sales} tried to lower ${path} at once, and got ${outcomes.join(' and ')}. ` +
+    `It is now ${leader.dataOf(path)}.`
 
   if (outcomes.join() !== 'ok,BADVERSION') return result
   return `${result} Both expected version 0, but the first write raised the version.`

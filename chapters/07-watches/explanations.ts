@@ -5,7 +5,7 @@ import { serverOf } from '../06-sessions/hold.ts'
 
 export function eventCount(events: number, sales: number): string {
   if (events === 0 && sales === 0) return 'No sale has been confirmed yet.'
-  if (events === 0) return 'No watch was set when the seat changed.'
+  if (events === 0) return 'No event has arrived. A sale fires only a watch on that seat’s data.'
   if (events === sales) return 'A watch fires once, but each read has set a new one.'
   return (
     'The first change fired the watch, and used it up. The board had not read again, so no ' +

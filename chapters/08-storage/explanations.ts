@@ -6,6 +6,7 @@ export function recovery(
   leader: SimulatedServer,
   down: readonly SimulatedServer[],
   outcome: string,
+  seat = '/seat-2',
 ): string {
   const winner = down.includes(leader)
     ? 'The running servers rebuild their trees from their logs, and elect the longest of these ' +
@@ -13,7 +14,7 @@ export function recovery(
     : `${leader} leads.`
 
   const reason =
-    leader.dataOf('/seat-2') === null
+    leader.dataOf(seat) === null
       ? 'Its log lacks Ben’s sale'
       : 'A leader commits its whole log, and this one has Ben’s sale'
   return `${winner} ${reason}, which had ended with ${outcome}.`

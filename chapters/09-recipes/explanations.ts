@@ -3,7 +3,7 @@ import { formatId } from '../../src/kernel/index.ts'
 import type { Ticket } from './gate.ts'
 
 export function question(tickets: readonly Ticket[]): string {
-  const isSent = tickets.some(({ printer, number }) => printer === 'p1' && number === 2)
+  const isSent = tickets.filter(({ printer }) => printer === tickets[0]?.printer).length > 1
   return isSent
     ? 'p1 has sent its second ticket already. What has become of it?'
     : 'p1 was about to send its second ticket. What will become of it?'
@@ -18,10 +18,10 @@ export function secondTicket(ticket: Ticket | undefined) {
 function decisionOfGate(ticket: Ticket): string {
   const token = formatId(ticket.token)
   if (ticket.seen <= ticket.token)
-    return `When the ticket came, the gate had seen no token higher than p1’s, ${token}.`
+    return `When the ticket came, the gate had seen no token higher than ${ticket.printer}’s, ${token}.`
 
-  const sent = `p1 sends its old token, ${token}`
-  const seen = `has seen the higher ${formatId(ticket.seen)} from p2`
+  const sent = `${ticket.printer} sends its old token, ${token}`
+  const seen = `has seen the higher ${formatId(ticket.seen)} from ${ticket.seenFrom}`
   if (ticket.outcome === 'refused') return `${sent}, but the gate ${seen}.`
   return `${sent}. The gate accepts it, although it ${seen}.`
 }

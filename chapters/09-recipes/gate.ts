@@ -9,6 +9,8 @@ export interface Ticket {
   readonly token: bigint
   /** The highest token that the gate had seen before. */
   readonly seen: bigint
+  /** The printer that had sent that token. Only the narration uses it. */
+  readonly seenFrom: string | undefined
   readonly outcome: 'printed' | 'refused'
 }
 
@@ -18,7 +20,8 @@ export function createGate({ trace, caption }: Narration) {
 
   function print(printer: string, number: number, token: bigint): Ticket {
     const outcome = admits(highest, token) ? 'printed' : 'refused'
-    const ticket: Ticket = { printer, number, token, seen: highest, outcome }
+    const seenFrom = tickets.find((one) => one.token === highest)?.printer
+    const ticket: Ticket = { printer, number, token, seen: highest, seenFrom, outcome }
     tickets.push(ticket)
     if (token > highest) highest = token
 

@@ -1,11 +1,22 @@
 /** The sentences of chapter 11's first story that depend on how the run went. */
+import type { Millis } from '../../src/kernel/index.ts'
 import type { SimulatedServer, Simulator } from '../../src/simulator/index.ts'
-import { awake } from '../support/servers.ts'
+import { awake, connected, names } from '../support/servers.ts'
 
 type Servers = readonly SimulatedServer[]
 
-export function whichServes(sim: Simulator, a: Servers, b: Servers): string {
-  const serves = (site: Servers) => serving(sim).some((server) => site.includes(server))
+/** For a saved script that does not pass the time of its partition. */
+const WAIT: Millis = 4000
+
+export function whichServes(
+  sim: Simulator,
+  a: Servers,
+  b: Servers,
+  cutAt = sim.now - WAIT,
+): string {
+  const stopping = awaitingTimeout(sim, cutAt)
+  const lasting = serving(sim).filter((server) => !stopping.includes(server))
+  const serves = (site: Servers) => lasting.some((server) => site.includes(server))
 
   if (serves(a) && serves(b)) return 'Both'
   if (serves(a)) return 'A'
@@ -13,7 +24,7 @@ export function whichServes(sim: Simulator, a: Servers, b: Servers): string {
   return 'Neither'
 }
 
-export function votes(sim: Simulator, a: Servers, b: Servers): string {
+export function votes(sim: Simulator, a: Servers, b: Servers, cutAt = sim.now - WAIT): string {
   const voters = sim.ensemble.options.servers
   const quorum = `A leader needs ${Math.floor(voters / 2) + 1} of the ${voters} votes.`
 
@@ -23,7 +34,11 @@ export function votes(sim: Simulator, a: Servers, b: Servers): string {
 
   const running = awake(sim).length
   const result = `Of the ${running} running servers, ${serving(sim).length} serve clients.`
-  return `${quorum} ${split} ${result}`
+  const facts = `${quorum} ${split} ${result}`
+
+  const stopping = awaitingTimeout(sim, cutAt)
+  if (stopping.length === 0) return facts
+  return `${facts} But ${names(stopping)} cannot reach a quorum, and must stop after a timeout.`
 }
 
 export function roleTable(sim: Simulator): unknown[][] {
@@ -34,4 +49,14 @@ export function roleTable(sim: Simulator): unknown[][] {
 
 function serving(sim: Simulator): Servers {
   return awake(sim).filter(({ mode }) => mode !== null)
+}
+
+/** The servers that serve without a quorum, as long as they need not have noticed that. */
+function awaitingTimeout(sim: Simulator, cutAt: Millis): Servers {
+  // The leader counts the silence in whole ticks, and its followers stop only after it has.
+  const { syncLimit, tickTime } = sim.server(1).member.settings
+  if (sim.now - cutAt > (syncLimit + 2) * tickTime) return []
+
+  const withQuorum: Servers = connected(sim)
+  return serving(sim).filter((server) => !withQuorum.includes(server))
 }

@@ -59,6 +59,7 @@ export async function customer(
   const zk = await quietly(() => sim.client(name, { servers: [server] }))
   caption(name, { lines: ['wants a seat'], tone: 'plain' })
   return {
+    name,
     buy(): void {
       trace.recordMessage(name, server.name, 'create', `create /${name}`)
       caption(name, { lines: ['waits for a seat'], tone: 'waiting' })

@@ -5,13 +5,13 @@ import { type Server, stateOf } from '../support/servers.ts'
 /** How Ben's entry was committed. `last` is the newest entry of that commit. */
 export function commit(
   last: { readonly name: string; readonly position: string },
-  isInherited: boolean,
+  hasCountedEarlierTerm: boolean,
   old: Server,
   leader: Server,
 ) {
   const when = `The commit came when a majority had entry ${last.position} (${last.name}).`
   if (last.name !== 'no-op') {
-    const count = isInherited
+    const count = hasCountedEarlierTerm
       ? 'It has counted the copies of an entry of an earlier term, which Raft forbids.'
       : `${old} could count the copies of an entry of its own term.`
     return { choice: 'By itself', reason: `${leader} leads now. ${count} ${when}` }
@@ -27,7 +27,7 @@ export function commit(
   }
 }
 
-export function cleosSale(sim: Simulator, old: Server): string {
-  const fate = old.hasLogged('/Cleo') ? 'has' : 'no longer has'
-  return `${stateOf(sim, old)}, and ${fate} Cleo’s sale.`
+export function cleosSale(sim: Simulator, old: Server, buyer = 'Cleo'): string {
+  const fate = old.hasLogged(`/${buyer}`) ? 'has' : 'no longer has'
+  return `${stateOf(sim, old)}, and ${fate} ${buyer}’s sale.`
 }

@@ -3,7 +3,7 @@ import type { Disk, Kit, Program } from '../../exercises/build/kit.ts'
 import { start as startZab } from '../../exercises/build/reference/main.ts'
 import { KitMachine } from '../../exercises/build/runtime/machine.ts'
 import type { Serializer } from '../../exercises/build/runtime/transport.ts'
-import { fromUtf8, utf8 } from '../../src/kernel/index.ts'
+import { epochOf, fromUtf8, utf8 } from '../../src/kernel/index.ts'
 import { type CreateServer, type SimulatedServer, Simulator } from '../../src/simulator/index.ts'
 import { runtime } from '../support/runtime.ts'
 import { formatMessage, type Message, positionOf } from './messages.ts'
@@ -59,6 +59,8 @@ export class Probe {
   onDelivery: (delivery: Delivery) => void = () => {}
   /** Drops single messages. A script must cut the power before it lets such a link work again. */
   isLost: (delivery: Delivery) => boolean = () => false
+  /** True once a Raft leader has announced a new commit that ends in an earlier term. */
+  hasCountedEarlierTerm = false
   /** What any leader has ever announced as committed. */
   private readonly committed = new Set<bigint>()
   /** Up to which index each Raft server knows that its log is committed. */
@@ -113,6 +115,10 @@ export class Probe {
     const disk = this.disks.get(from)!
     if (message.kind === 'AppendEntries') this.leaders.set(message.term, from)
     const commit = message.kind === 'AppendEntries' ? zxidAt(disk, message.commit) : 0n
+    const isNew = commit > 0n && !this.committed.has(commit)
+    if (message.kind === 'AppendEntries' && isNew && epochOf(commit) < message.term)
+      this.hasCountedEarlierTerm = true
+
     const upTo = message.kind === 'COMMIT' ? message.zxid : commit
     for (const { zxid } of disk.log) if (zxid <= upTo) this.committed.add(zxid)
     if (this.isLost(delivery)) return false

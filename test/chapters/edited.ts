@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { SCRIPT_HOST, type ScriptEvent } from '../../chapters/support/demo.ts'
 import { DEFAULT_CHOICES, type Observer, playStory } from '../../chapters/support/play.ts'
 import type { Chapter } from '../../chapters/support/story.ts'
 import { root } from '../../scripts/book/library.ts'
@@ -47,4 +48,18 @@ export async function playEdited({ source, servers }: Omit<Edit, 'title'>, obser
   } finally {
     rmSync(folder, { recursive: true })
   }
+}
+
+/** What the first story of a script says, with a line for each paragraph. */
+export async function narrationOf(source: string): Promise<string> {
+  const lines: string[] = []
+  const recorded: Observer['recorded'] = ({ host, event, notes }) => {
+    if (host !== SCRIPT_HOST) return
+    const { step } = event as Extract<ScriptEvent, { kind: 'aside' }>
+    const { text } = notes[0]!
+    lines.push(step?.answer === undefined ? text : `Answer: ${step.answer}. ${text}`)
+  }
+
+  await playEdited({ source }, { recorded })
+  return lines.filter((line) => line !== '').join('\n')
 }

@@ -93,8 +93,8 @@ describe('the narration follows the run', () => {
     ['04-zab', 'sim.heal()', 'say(6 * 7); sim.heal()', ' 42 '],
     [
       '06-sessions',
-      "await quietly(() => app.create('/hold-7', { mode: 'EPHEMERAL', data: 'app' }))",
-      "await app.create('/hold-7', { data: 'app' })",
+      "const { path } = await quietly(() => app.create('/hold-7', { mode: 'EPHEMERAL', data: 'app' }))",
+      "const { path } = await app.create('/hold-7', { data: 'app' })",
       'Not at all. The session has ended',
     ],
     ['06-sessions', 'const timeout = 4000', 'const timeout = 500', 'session timeout is 1.0 s'],

@@ -6,12 +6,27 @@ import { describe, expect, it } from 'vitest'
 import { SCRIPT_HOST, type ScriptEvent } from '../../chapters/support/demo.ts'
 import { chapters, fileAt } from '../../scripts/book/library.ts'
 import type { Simulator } from '../../src/simulator/index.ts'
-import { ordinaryEditsOf, playEdited } from './edited.ts'
+import { narrationOf, ordinaryEditsOf, playEdited } from './edited.ts'
 
 /** A leader that is dead or frozen cannot log the sale for which the story of chapter 08 waits. */
 const STUCK = /^08.* servers\[0\]!\.partition\(\) → (kill|powerOff|pause)$/
 
 const LEADS = /\b(s\d),? leads\b|(?:new leader,|wins:|vote to|still follows) (s\d)/g
+
+const BUYERS = { Ada: 'Zoe', Ben: 'Max', Cleo: 'Ines', Dan: 'Tom' }
+const PATHS = {
+  '/seat': '/room',
+  '/hold': '/keep',
+  '/lock': '/door',
+  '/queue': '/crowd',
+  '/free': '/left',
+}
+
+/** Leaves longer words and the names of imported files as they are. */
+function renamed(text: string, newNames: Record<string, string>): string {
+  const pattern = new RegExp(`(${Object.keys(newNames).join('|')})(?![a-z]|\\.ts)`, 'g')
+  return text.replace(pattern, (name) => newNames[name]!)
+}
 
 /** The claims of a sentence that do not hold. */
 function falseClaimsOf(text: string, answer: string | undefined, sim: Simulator): string[] {
@@ -52,5 +67,18 @@ describe.each(chapters('.ts'))('the story of chapter %s', (name) => {
     expect(wrong).toEqual([])
     if (STUCK.test(`${name} ${edit.title}`)) expect(played.failure).toMatch(/waits .*\.mts:\d+/)
     else expect(played.failure).toBeNull()
+  })
+
+  it.each([
+    ['buyers', BUYERS],
+    ['paths', PATHS],
+  ])('claims the same with other %s', async (_, newNames) => {
+    const source = fileAt(`chapters/${name}.ts`)
+
+    const before = await narrationOf(source)
+    const after = await narrationOf(renamed(source, newNames))
+
+    // A sentence may keep an old name, so both texts get the new ones.
+    expect(renamed(after, newNames)).toBe(renamed(before, newNames))
   })
 })

@@ -7,7 +7,7 @@ it.each([
   ['01-quorums', /quorum: more than half/, /in common, so/],
   ['02-paxos', /is chosen when/, /may be chosen already/],
   ['03-election', /votes for itself/, /changed its vote/],
-  ['04-zab', /Ben’s sale is on/, /cannot know whether Ben’s sale was confirmed/],
+  ['04-zab', /Ben’s sale of \S+ is on/, /cannot know whether Ben’s sale was confirmed/],
   ['05-znodes', /sequential/, /counts every child/],
   ['06-sessions', /ephemeral.*timer/, /leader closed the session/],
   ['07-watches', /sets a watch, which/, /used it up/],

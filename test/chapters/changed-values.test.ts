@@ -1,0 +1,184 @@
+/** A reader changes one value in a chapter's script, and its helpers must still tell the truth. */
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { fileAt } from '../../scripts/book/library.ts'
+import { isKeeperError } from '../../src/client/index.ts'
+import { narrationOf } from './edited.ts'
+
+const EDITS = [
+  {
+    chapter: '00-first-steps',
+    when: 'a follower fails',
+    from: 'old = await sim.leader()',
+    to: 'old = sim.server(1)',
+    says: 'A majority still follows s3.',
+  },
+  {
+    chapter: '01-quorums',
+    when: 'Ben wants another seat',
+    from: /ben\.create\([^,]+/g,
+    to: "ben.create('/seat-9'",
+    says: 'has the earlier sale of /seat-1, but Ben’s seat was free.',
+  },
+  {
+    chapter: '02-paxos',
+    when: 's1 proposes another buyer',
+    from: "propose('s1', 'Ada')",
+    to: "propose('s1', 'Zoe')",
+    says: 'Answer: Zoe. s2 reported Zoe with the promise. That value may be chosen already',
+  },
+  {
+    chapter: '02-paxos',
+    when: 's2 proposes second',
+    from: 's3',
+    to: 's2',
+    says: 's3 reported Ada with the promise. That value may be chosen already, so s2 must',
+  },
+  {
+    chapter: '03-election',
+    when: 'there is an observer',
+    from: '{ notes: [] }',
+    to: '{ notes: [], observers: 1 }',
+    says: 'Answer: s2. s1 has changed its vote to s2.',
+  },
+  {
+    chapter: '04-zab',
+    when: 'Cleo wants Ben’s seat',
+    from: "sell('/seat-3', 'Cleo')",
+    to: "sell('/seat-2', 'Cleo')",
+    says: 'has dropped its "error" entry',
+  },
+  {
+    chapter: '05-znodes',
+    when: 'three sales race',
+    from: '[lower(), lower()]',
+    to: '[lower(), lower(), lower()]',
+    says: '3 sales tried',
+  },
+  {
+    chapter: '06-sessions',
+    when: 'the znode is sequential',
+    from: "'EPHEMERAL', data: 'app'",
+    to: "'EPHEMERAL_SEQUENTIAL', data: 'app'",
+    says: 'No ping came, so the leader closed the session. That deleted /hold-70000000000',
+  },
+  {
+    chapter: '06-sessions',
+    when: 'the process has another name',
+    from: "'app'",
+    to: "'phone'",
+    says: 'The app is LOST',
+  },
+  {
+    chapter: '06-sessions',
+    when: 'the app closes its session',
+    from: 'phone.partition()',
+    to: 'await sim.sleep(1000); await app.close()',
+    says: 'Answer: At once. The session was closed.',
+  },
+  {
+    chapter: '06-sessions',
+    when: 'the app deletes its znode',
+    from: 'phone.partition()',
+    to: "await app.delete('/hold-7')",
+    says: 'was deleted while the session was still open.',
+  },
+  {
+    chapter: '07-watches',
+    when: 'the board sets no watch',
+    from: 'watch: true',
+    to: 'watch: false',
+    says: 'Answer: 0. No event has arrived.',
+  },
+  {
+    chapter: '09-recipes',
+    when: 'the first ticket has the number 2',
+    from: "print('p1', 1,",
+    to: "print('p1', 2,",
+    says: 'p1 was about to send its second ticket.',
+  },
+  {
+    chapter: '10-ensemble',
+    when: 'the app uses the leader',
+    from: 'servers: [home]',
+    to: 'servers: [leader]',
+    says: 'Answer: s3. Only s3 had the app’s connection.',
+  },
+  {
+    chapter: '11-operations',
+    when: 'the wait ends before the timeouts',
+    from: 'sim.sleep(4000)',
+    to: 'sim.sleep(1000)',
+    says: /Answer: Neither\..* 4 serve clients\. But .* must stop after a timeout/,
+  },
+  {
+    chapter: '12-in-the-wild',
+    when: 'the last wait is too short for a write',
+    from: 'zk.sleep(100)',
+    to: 'zk.sleep(2000)',
+    says: 'Answer: Neither has written during the last wait.',
+  },
+  {
+    chapter: '12-in-the-wild',
+    when: 'nn2 stops itself',
+    from: 'sim.process(other)',
+    to: 'sim.process(name)',
+    says: 'nn2 is dead.',
+  },
+  {
+    chapter: '13-claims',
+    when: 'the znode is sequential',
+    from: "{ data: 'Ada' }",
+    to: "{ data: 'Ada', mode: 'PERSISTENT_SEQUENTIAL' }",
+    says: 'the board has not found the znode that it looked for.',
+  },
+  {
+    chapter: '14-guarantees',
+    when: 'the second read fails',
+    from: 'sim.sleep(100)',
+    to: 'sim.sleep(1500)',
+    says: 'That read has failed.',
+  },
+  {
+    chapter: '14-guarantees',
+    when: 'the app reads',
+    from: 'seen = await board.read()',
+    to: 'seen = await app.read()',
+    says: 'Answer: Ada. s3 has replied from its own memory',
+  },
+  {
+    chapter: '15-testing',
+    when: 'Ben buys Ada’s seat',
+    from: "ben.create('/seat-3'",
+    to: "ben.create('/seat-2'",
+    says: 'has kept Ada’s sale there. The sale is in 0 trees.',
+  },
+  {
+    chapter: '15-testing',
+    when: 'the new leader restarts',
+    from: 'old.restart()',
+    to: 'leader.restart()',
+    says: 's3 leads, and Ada’s sale is in the log of s3.',
+  },
+  {
+    chapter: '16-raft',
+    when: 'the other follower gets Ben’s entry',
+    from: 'sim.cut(old, other)',
+    to: 'sim.cut(old, heir)',
+    says: 's3 could count the copies of an entry of its own term.',
+  },
+]
+
+/** As in the terminal, a request that a story has not awaited may fail. */
+function allowFailedRequest(error: unknown) {
+  if (!isKeeperError(error)) throw error
+}
+
+beforeAll(() => void process.on('unhandledRejection', allowFailedRequest))
+afterAll(() => void process.off('unhandledRejection', allowFailedRequest))
+
+it.each(EDITS)('$chapter stays true if $when', async ({ chapter, from, to, says }) => {
+  const source = fileAt(`chapters/${chapter}.ts`)
+  expect(source).toMatch(from)
+
+  expect(await narrationOf(source.replaceAll(from, to))).toMatch(says)
+})
