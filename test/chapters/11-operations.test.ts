@@ -2,12 +2,16 @@ import { describe, expect, it } from 'vitest'
 import { ask } from '../../chapters/11-operations/question.ts'
 import { demoOf } from './demo.ts'
 
-const { scenes } = demoOf('11-operations')
+const { printed, scenes } = demoOf('11-operations')
 
 /** The last paragraph of a scene, on one line. */
 const verdict = (scene = '') => scene.split('\n\n').at(-1)?.replaceAll('\n', ' ')
 
 describe('chapter 11', () => {
+  it('does not excuse a leader that serves without a quorum after its timeout', async () => {
+    expect(await printed('--story 1 --broken leads-on')).toContain('Answer: B.')
+  })
+
   it.each([1, 2, 3])(
     'keeps one history through partitions, restarts and reconfiguration: seed %i',
     async (seed) => {
