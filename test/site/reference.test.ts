@@ -11,8 +11,9 @@ afterAll(() => fs.rmSync(downloads, { recursive: true }))
 
 const pagesIn = (folder: string) => fs.readdirSync(join(folder, 'site/pages/api'))
 
-it('has all its pages in a folder whose name has brackets', () => {
-  const copy = join(downloads, '[CS 425] course (1)')
+// TypeDoc happens to open `[CS 425] course (1)` without our help, so each name has only one pair.
+it.each(['course (1)', '[CS 425] course'])('has all its pages in the folder "%s"', (name) => {
+  const copy = join(downloads, name)
   const files = execFileSync('git', ['ls-files'], { cwd: root, encoding: 'utf8' })
   for (const file of files.trim().split('\n')) fs.cpSync(join(root, file), join(copy, file))
   for (const packages of ['node_modules', 'site/node_modules'])
