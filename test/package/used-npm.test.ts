@@ -107,6 +107,12 @@ it('installs optional packages although npm is set to omit them', async () => {
   expect(await install({ npm_config_omit: 'optional' })).toBe('1.0.0')
 })
 
+it('installs although TMPDIR names a missing folder', async () => {
+  publishAndLock('1.0.0')
+
+  expect(await install({ TMPDIR: path.join(folder, 'not/there') })).toBe('1.0.0')
+})
+
 it('installs from a full cache without a network', async () => {
   publishAndLock('1.0.0')
   await install()
