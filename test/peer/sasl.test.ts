@@ -175,6 +175,21 @@ describe('SASL with DIGEST-MD5', () => {
     expect(client.closed).toBe(true)
   })
 
+  it('warns once for each connection that tries to log in at a server without users', () => {
+    const client = new SaslClient({})
+    const other = new SaslClient({}, client.server)
+
+    client.send('')
+    client.send('')
+    other.send('')
+
+    const warning = { level: 'warn', message: expect.stringMatching(/SASL.*JAAS file/) }
+    const logged = client.server.effects.filter(
+      (effect) => effect.kind === 'log' && effect.message.includes('SASL'),
+    )
+    expect(logged).toMatchObject([warning, warning])
+  })
+
   it('lets a super user do everything: superUser', () => {
     const client = new SaslClient({ ...sasl, saslSuperUsers: ['bob'] })
     client.login('bob', 'se:cret')
