@@ -7,6 +7,7 @@ import net from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
 import { freePorts } from '../../tools/servers.ts'
 import { endHere, type ServerHere, serveHere, startHere } from '../../tools/servers-here.ts'
+import { resolveIpv6First } from '../support/ipv6-first.ts'
 
 const servers: ServerHere[] = []
 afterEach(async () => {
@@ -81,6 +82,22 @@ describe('observerMasterPort', () => {
       `server.2=127.0.0.1:${master}:${d}`,
       `server.3=127.0.0.1:${e}:${f}:observer`,
     ])
+    expect(await serveHere(servers)).toEqual(['follower', 'leader', 'observer'])
+  })
+
+  it('is at the IPv4 address of a name that also has an IPv6 address', async () => {
+    resolveIpv6First()
+    const [client1, client2, client3, master, a, b, c, d, e, f] = await freePorts(10)
+    const follower = `server.1=127.0.0.1:${a}:${b}`
+    const leader = `server.2=127.0.0.1:${c}:${d}`
+    const observer = `server.3=127.0.0.1:${e}:${f}:observer`
+
+    const byName = `server.1=localhost:${a}:${b}`
+    await start(1, client1!, [byName, leader, observer, `observerMasterPort=${master}`])
+    await start(2, client2!, [follower, leader, observer])
+    expect(await serveHere(servers)).toEqual(['follower', 'leader'])
+
+    await start(3, client3!, [follower, `server.2=127.0.0.1:${master}:${d}`, observer])
     expect(await serveHere(servers)).toEqual(['follower', 'leader', 'observer'])
   })
 

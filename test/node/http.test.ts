@@ -1,10 +1,11 @@
-/** How long the HTTP server waits for its clients. */
+/** Where the HTTP server listens, and how long it waits for its clients. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
 import type http from 'node:http'
 import net from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
 import { type HttpRequest, type HttpResponse, serveHttp } from '../../src/node/admin/http.ts'
+import { resolveIpv6First } from '../support/ipv6-first.ts'
 
 const IDLE_TIMEOUT = 200
 
@@ -24,6 +25,15 @@ async function serve(
     return socket
   }
 }
+
+it('listens at the IPv4 address of a name that also has an IPv6 address', async () => {
+  resolveIpv6First()
+
+  const server = await serveHttp('localhost', 0, 0, () => ({ status: 200, type: null, body: '' }))
+  onTestFinished(() => server.close())
+
+  expect((await fetch(`http://127.0.0.1:${server.port}`)).status).toBe(200)
+})
 
 it('waits for an answer that takes longer than a connection may be silent, as a backup does', async () => {
   const connect = await serve(async () => {

@@ -3,27 +3,14 @@ import { once } from 'node:events'
 import net from 'node:net'
 import { afterEach, expect, it, vi } from 'vitest'
 import { PortListener, warnOfLoopback } from '../../src/node/net/port-listener.ts'
+import { resolveIpv6First } from '../support/ipv6-first.ts'
 
 afterEach(() => {
   vi.restoreAllMocks()
 })
 
 it('listens at the IPv4 address of a name that also has an IPv6 address', async () => {
-  // What a machine answers whose /etc/hosts says `::1 localhost` too. Node looks up an address as
-  // well; since version 22 it asks for a list.
-  const lookup = (host: string, ...rest: readonly unknown[]) => {
-    const answer = rest.at(-1) as (
-      error: null,
-      address: string | dns.LookupAddress[],
-      family?: number,
-    ) => void
-    const { order, all } = (rest.length > 1 ? rest[0] : {}) as dns.LookupOptions
-    if (net.isIP(host) !== 0)
-      answer(null, all ? [{ address: host, family: net.isIP(host) }] : host, net.isIP(host))
-    else if (order === 'ipv4first') answer(null, '127.0.0.1', 4)
-    else answer(null, '::1', 6)
-  }
-  vi.spyOn(dns, 'lookup').mockImplementation(lookup as unknown as typeof dns.lookup)
+  resolveIpv6First()
   const server = net.createServer()
   const listener = new PortListener(
     server,

@@ -48,3 +48,19 @@ export class Resolver {
     })
   }
 }
+
+/**
+ * Finds the address at which to listen. If a name has several, an IPv4 one is preferred, as in
+ * Java: `localhost` often has both kinds, and clients connect to 127.0.0.1.
+ */
+export function resolveForListening(
+  host: string,
+  lookup: net.LookupFunction = dns.lookup,
+): Promise<string> {
+  return new Promise((resolve, reject) => {
+    lookup(host, { order: 'ipv4first' }, (error, address) => {
+      if (error === null) resolve(address as string)
+      else reject(error)
+    })
+  })
+}

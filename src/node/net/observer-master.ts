@@ -7,6 +7,7 @@ import net from 'node:net'
 import type { ServerView } from '../../peer/index.ts'
 import type { Log } from '../log.ts'
 import { Dial } from './dial.ts'
+import { resolveForListening } from './dns.ts'
 
 /** How often the server checks whether it is a follower, in ms. Observers retry by themselves. */
 const POLL_INTERVAL = 500
@@ -37,8 +38,14 @@ export function serveObservers(port: number, describe: () => ServerView, log: Lo
 
     const { ensemble, myid, quorumListenOnAllIPs } = view.settings
     const host = quorumListenOnAllIPs ? undefined : ensemble?.servers.get(myid)?.addresses[0]?.host
-    server.listen({ port, ...(host !== undefined && { host }) })
     open = { server, sockets }
+    if (host === undefined) return void server.listen({ port })
+
+    resolveForListening(host).then(
+      // The server may have stopped following during the look-up.
+      (address) => open?.server === server && server.listen({ port, host: address }),
+      (error) => server.emit('error', error),
+    )
   }
 
   const timer = setInterval(look, POLL_INTERVAL)
