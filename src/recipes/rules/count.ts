@@ -1,7 +1,7 @@
 /** Numbers in znodes, and blocks of numbers. */
 import { fromUtf8, utf8 } from '../../kernel/index.ts'
 
-/** Parses decimal digits. Empty data is 0. Throws a SyntaxError for anything else. */
+/** Parses an integer as `BigInt` does, or throws a SyntaxError. Empty data is 0. */
 export function numberIn(data: Uint8Array | null): bigint {
   return BigInt(data === null ? 0 : fromUtf8(data))
 }
