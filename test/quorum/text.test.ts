@@ -46,6 +46,13 @@ describe('a server line', () => {
     expect(clientAddress).toEqual({ host: '0.0.0.0', port: 2181 })
   })
 
+  test('may have an empty host before a client port, which means loopback', () => {
+    expect(parseServerLine('server.7', 'zoo7:2888:3888;:2181;:2281')).toMatchObject({
+      clientAddress: { host: '127.0.0.1', port: 2181 },
+      secureClientAddress: { host: '127.0.0.1', port: 2281 },
+    })
+  })
+
   test('may have a second client address, for TLS', () => {
     expect(parseServerLine('server.7', 'zoo7:2888:3888;zoo:2181;2281')).toMatchObject({
       clientAddress: { host: 'zoo', port: 2181 },
