@@ -36,6 +36,7 @@ export function raftStory(
         }
       }
 
+      trace.sim = sim
       showServers()
       sim.ensemble.world.onStep = showServers
       sim.onFault = (sentence) => {

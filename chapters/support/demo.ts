@@ -11,7 +11,7 @@ import {
   traceHeaderToJson,
   traceRecordToJson,
 } from '../../src/kernel/index.ts'
-import type { Described } from '../../src/simulator/index.ts'
+import type { Described, Simulator } from '../../src/simulator/index.ts'
 import type { DecidingCode } from './deciding-code.ts'
 
 /** The host name under which the script's own records appear in a trace. */
@@ -92,6 +92,8 @@ export class Demo {
   readonly lines: string[] = []
   /** The time of the run in ms. A small world that has a clock sets it. */
   clock: () => Millis
+  /** The story's ensemble, if it has one. Its state explains a story that cannot finish. */
+  sim: Simulator | null = null
   onRecord: (step: TraceRecord, line: string) => void = () => {}
 
   /** @param clock returns the time of the run in ms; by default, time stands still */

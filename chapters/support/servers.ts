@@ -53,7 +53,7 @@ export function names(servers: readonly unknown[]): string {
 }
 
 /** This server, and those that are awake and linked to it in both directions. */
-function peersOf(sim: Simulator, server: Server): Server[] {
+export function peersOf(sim: Simulator, server: Server): Server[] {
   const isCut = ({ name }: Server) =>
     sim.cuts.some((link) => link.includes(server.name) && link.includes(name))
   return awake(sim).filter((other) => other === server || !isCut(other))

@@ -18,6 +18,7 @@ export interface Edit {
 
 const VERBS = ['kill', 'powerOff', 'pause', 'partition']
 const FAULT = /(?:await )?(\S+)\.(kill|powerOff|pause|partition|cut|disconnect|restart)\((.*)\)$/gm
+const SERVER_FAULT = /(?<= )(?:old|s\d|server|\S+\[0\]!)\.(kill|powerOff|partition)\(\)$/gm
 
 /** Each fault replaced by each other one, each fault left out, and five servers. */
 export function ordinaryEditsOf(source: string): Edit[] {
@@ -33,6 +34,20 @@ export function ordinaryEditsOf(source: string): Edit[] {
   )
   const five = source.replace(/(\bservers: |oneDecree\()\d/, (_, before) => `${before}5`)
   return [...faults, { title: 'five servers', source: five, servers: 5 }]
+}
+
+/** Each fault of a server hits s1, s2 or s3 instead, or as well. */
+export function serverEditsOf(source: string): Edit[] {
+  return [...source.matchAll(SERVER_FAULT)].flatMap(({ 0: call, 1: verb, index }) => {
+    const edit = (title: string, code: string) => ({
+      title: `${call} → ${title}`,
+      source: source.slice(0, index) + code + source.slice(index + call.length),
+    })
+    return [1, 2, 3].flatMap((id) => [
+      edit(`another server, s${id}`, `sim.server(${id}).${verb}()`),
+      edit(`one more server, s${id}`, `${call}; sim.server(${id}).${verb}()`),
+    ])
+  })
 }
 
 /** Plays the first story of a script, as if this text were in `chapters/`. */

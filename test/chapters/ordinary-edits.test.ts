@@ -4,12 +4,16 @@
  */
 import { describe, expect, it } from 'vitest'
 import { SCRIPT_HOST, type ScriptEvent } from '../../chapters/support/demo.ts'
+import { connected } from '../../chapters/support/servers.ts'
 import { chapters, fileAt } from '../../scripts/book/library.ts'
 import type { Simulator } from '../../src/simulator/index.ts'
-import { narrationOf, ordinaryEditsOf, playEdited } from './edited.ts'
+import { type Edit, narrationOf, ordinaryEditsOf, playEdited, serverEditsOf } from './edited.ts'
+import { allowFailedRequests } from './failed-requests.ts'
 
 /** A leader that is dead or frozen cannot log the sale for which the story of chapter 08 waits. */
 const STUCK = /^08.* servers\[0\]!\.partition\(\) → (kill|powerOff|pause)$/
+
+const NO_QUORUM = 'no server can reach a quorum'
 
 const LEADS = /\b(s\d),? leads\b|(?:new leader,|wins:|vote to|still follows) (s\d)/g
 
@@ -46,39 +50,68 @@ function falseClaimsOf(text: string, answer: string | undefined, sim: Simulator)
   ]
 }
 
+/** Plays an edit, checks each sentence, and returns the failure and the ensemble. */
+async function playChecked(edit: Edit) {
+  const wrong: string[] = []
+  let sim: Simulator | undefined
+  let choices: readonly string[] = []
+  const { played } = await playEdited(edit, {
+    opened: (own) => {
+      sim = own
+    },
+    recorded({ host, event, notes }) {
+      const scripted = event as ScriptEvent
+      if (host !== SCRIPT_HOST || scripted.kind !== 'aside') return
+      const { answer, choices: offered } = scripted.step ?? {}
+      if (answer !== undefined && !choices.includes(answer)) wrong.push(`no choice: ${answer}`)
+      choices = offered ?? choices
+      if (sim) wrong.push(...falseClaimsOf(notes[0]!.text, answer, sim))
+    },
+  })
+
+  expect(wrong).toEqual([])
+  return { failure: played.failure, sim }
+}
+
+allowFailedRequests()
+
 describe.each(chapters('.ts'))('the story of chapter %s', (name) => {
-  it.each(ordinaryEditsOf(fileAt(`chapters/${name}.ts`)))('stays true: $title', async (edit) => {
-    const wrong: string[] = []
-    let sim: Simulator | undefined
-    let choices: readonly string[] = []
-    const { played } = await playEdited(edit, {
-      opened: (own) => {
-        sim = own
-      },
-      recorded({ host, event, notes }) {
-        const scripted = event as ScriptEvent
-        if (host !== SCRIPT_HOST || scripted.kind !== 'aside') return
-        const { answer, choices: offered } = scripted.step ?? {}
-        if (answer !== undefined && !choices.includes(answer)) wrong.push(`no choice: ${answer}`)
-        choices = offered ?? choices
-        if (sim) wrong.push(...falseClaimsOf(notes[0]!.text, answer, sim))
-      },
-    })
-    expect(wrong).toEqual([])
-    if (STUCK.test(`${name} ${edit.title}`)) expect(played.failure).toMatch(/waits .*\.mts:\d+/)
-    else expect(played.failure).toBeNull()
+  const source = fileAt(`chapters/${name}.ts`)
+
+  it.each(ordinaryEditsOf(source))('stays true: $title', async (edit) => {
+    const { failure } = await playChecked(edit)
+
+    if (STUCK.test(`${name} ${edit.title}`)) expect(failure).toMatch(/waits .*\.mts:\d+/)
+    else expect(failure).toBeNull()
+  })
+
+  it.each(serverEditsOf(source))('finishes, or says why not: $title', async (edit) => {
+    const { failure, sim } = await playChecked(edit)
+    // The story of chapter 16 opens its own simulator, and has a test below.
+    if (failure === null || sim === undefined) return
+
+    const hasQuorum = connected(sim).length > 0
+    expect(failure.includes(NO_QUORUM), failure).toBe(!hasQuorum)
+    if (hasQuorum) expect(failure).toMatch(/^The story cannot go on|\nA quorum is left/)
   })
 
   it.each([
     ['buyers', BUYERS],
     ['paths', PATHS],
   ])('claims the same with other %s', async (_, newNames) => {
-    const source = fileAt(`chapters/${name}.ts`)
-
     const before = await narrationOf(source)
     const after = await narrationOf(renamed(source, newNames))
 
     // A sentence may keep an old name, so both texts get the new ones.
     expect(renamed(after, newNames)).toBe(renamed(before, newNames))
   })
+})
+
+it('explains a lost quorum on Raft too', async () => {
+  const fault = 'old.powerOff()'
+  const source = fileAt('chapters/16-raft.ts').replace(fault, `${fault}; heir.powerOff()`)
+
+  const { played } = await playEdited({ source })
+
+  expect(played.failure).toContain(`${NO_QUORUM}, which is 2 of the 3 voters: s2 and s3 are down.`)
 })
