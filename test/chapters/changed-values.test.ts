@@ -1,8 +1,8 @@
 /** A reader changes one value in a chapter's script, and its helpers must still tell the truth. */
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { fileAt } from '../../scripts/book/library.ts'
-import { isKeeperError } from '../../src/client/index.ts'
 import { narrationOf } from './edited.ts'
+import { allowFailedRequests } from './failed-requests.ts'
 
 const EDITS = [
   {
@@ -11,6 +11,20 @@ const EDITS = [
     from: 'old = await sim.leader()',
     to: 'old = sim.server(1)',
     says: 'A majority still follows s3.',
+  },
+  {
+    chapter: '00-first-steps',
+    when: 'two servers fail',
+    from: 'old.powerOff()',
+    to: 'old.powerOff(); servers[0]!.powerOff()',
+    says: /Answer: No\..* 2 of the 3.*: s2 and s3 are down\.$/,
+  },
+  {
+    chapter: '00-first-steps',
+    when: 'two servers fail, and one returns',
+    from: 'old.powerOff()',
+    to: 'old.powerOff(); servers[0]!.kill(); void sim.sleep(3000).then(() => servers[0]!.start())',
+    says: 'Answer: Yes, after a pause.',
   },
   {
     chapter: '01-quorums',
@@ -32,6 +46,20 @@ const EDITS = [
     from: 's3',
     to: 's2',
     says: 's3 reported Ada with the promise. That value may be chosen already, so s2 must',
+  },
+  {
+    chapter: '02-paxos',
+    when: 'only the second call names s2',
+    from: "propose('s3', 'Ben')",
+    to: "propose('s2', 'Ben')",
+    says: 's2 has learned already that a value is chosen.',
+  },
+  {
+    chapter: '02-paxos',
+    when: 'a rival proposes too',
+    from: "world.propose('s3', 'Ben')",
+    to: "$&; world.propose('s2', 'Cleo')",
+    says: /Answer: Ada\..* so s3 must not propose another/,
   },
   {
     chapter: '03-election',
@@ -146,6 +174,20 @@ const EDITS = [
     says: 'Answer: Ada. s3 has replied from its own memory',
   },
   {
+    chapter: '14-guarantees',
+    when: 'the app reads after the board',
+    from: 'const seen = await board.read()',
+    to: '$&; await app.read()',
+    says: 'Answer: free. s1 has replied from its own memory',
+  },
+  {
+    chapter: '14-guarantees',
+    when: 'the app reads while the board waits',
+    from: 'await sim.sleep(1000)',
+    to: 'await app.read(); $&',
+    says: /The board has sent a sync.* still waits.*when s1 has caught up/s,
+  },
+  {
     chapter: '15-testing',
     when: 'Ben buys Ada’s seat',
     from: "ben.create('/seat-3'",
@@ -168,17 +210,36 @@ const EDITS = [
   },
 ]
 
-/** As in the terminal, a request that a story has not awaited may fail. */
-function allowFailedRequest(error: unknown) {
-  if (!isKeeperError(error)) throw error
-}
-
-beforeAll(() => void process.on('unhandledRejection', allowFailedRequest))
-afterAll(() => void process.off('unhandledRejection', allowFailedRequest))
+allowFailedRequests()
 
 it.each(EDITS)('$chapter stays true if $when', async ({ chapter, from, to, says }) => {
   const source = fileAt(`chapters/${chapter}.ts`)
   expect(source).toMatch(from)
 
   expect(await narrationOf(source.replaceAll(from, to))).toMatch(says)
+})
+
+describe('a saved script that passes fewer arguments to its helpers', () => {
+  it('stays true in chapter 02 if s1 and s3 swap their parts', async () => {
+    const source = fileAt('chapters/02-paxos.ts')
+      .replace("secondProposal(world, 's3')", 'secondProposal(world)')
+      .replace(/\bs[13]\b/g, (name) => (name === 's1' ? 's3' : 's1'))
+
+    expect(await narrationOf(source)).toContain('s1 has promises from less than a majority.')
+  })
+
+  it.each([
+    ["buyer: 'Ada'", "buyer: 'Zoe'", /"Zoe" on s3.* the log of s3 has kept a sale/],
+    [
+      "ben.create('/seat-1'",
+      "ben.create('/seat-2'",
+      'in the log of no server, and is not committed',
+    ],
+    ["'/seat-3', { data: 'Ben' }", "'/seat-2', { data: 'Max' }", 'has kept Ada’s sale there.'],
+  ])('stays true in chapter 15 if %s becomes %s', async (from, to, says) => {
+    const source = fileAt('chapters/15-testing.ts').replaceAll(', sale)', ')')
+    expect(source).toContain(from)
+
+    expect(await narrationOf(source.replace(from, to))).toMatch(says)
+  })
 })
