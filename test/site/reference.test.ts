@@ -1,4 +1,4 @@
-/** The API reference in a reader's own folder. Run `npm run site` first, which installs TypeDoc. */
+/** The Markdown of the API reference. Run `npm run site` first, which installs TypeDoc. */
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import { join } from 'node:path'
@@ -10,6 +10,13 @@ const downloads = tempFolder('zk-downloads-')
 afterAll(() => fs.rmSync(downloads, { recursive: true }))
 
 const pagesIn = (folder: string) => fs.readdirSync(join(folder, 'site/pages/api'))
+
+it('describes the modules in its overview without the mark of a heading', () => {
+  const overview = fs.readFileSync(join(root, 'site/pages/api/index.md'), 'utf8')
+
+  expect(overview).toContain('| zab: ')
+  expect(overview).not.toContain('| #')
+})
 
 // TypeDoc happens to open `[CS 425] course (1)` without our help, so each name has only one pair.
 it.each(['course (1)', '[CS 425] course'])('has all its pages in the folder "%s"', (name) => {
