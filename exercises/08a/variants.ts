@@ -16,6 +16,20 @@ export const wrong: readonly WrongSolution[] = [
     edits: [[CRC, CRC.replace("this.damage(offset, 'CRC check failed')", 'this.end()')]],
   },
   {
+    name: 'damaged-last-record-is-the-end',
+    tempts:
+      'A power failure hits the last record, so a wrong checksum there seems to be a torn write. ' +
+      'But the end mark shows that this record was once complete.',
+    caughtBy: 'a record is damaged if it has its end mark but its checksum is wrong',
+    edits: [
+      [
+        "this.damage(offset, 'CRC check failed')",
+        'this.whole && end === this.bytes.length ? this.end() : ' +
+          "this.damage(offset, 'CRC check failed')",
+      ],
+    ],
+  },
+  {
     name: 'torn-is-damage',
     tempts:
       'It seems safest to refuse every incomplete record. ' +
