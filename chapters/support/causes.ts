@@ -38,8 +38,8 @@ export function causeOf(error: unknown, sim: Simulator): string {
 /** We cannot see what a script's own condition waits for, so this does not say "because". */
 function lostQuorum(sim: Simulator, { size, voters }: Quorum): string {
   return (
-    `At this point, no server can reach a quorum, which is ${size} of the ${voters.length} ` +
-    `voters: ${faultsOf(sim, voters)}. ` +
+    'When the story ends, no server can reach a quorum, ' +
+    `which is ${size} of the ${voters.length} voters: ${faultsOf(sim, voters)}. ` +
     'A leader needs a quorum, and so does every write (chapter 01).'
   )
 }

@@ -57,8 +57,8 @@ describe('a story without a quorum', () => {
       expect.stringMatching(/^The story cannot go on/),
       expect.stringMatching(/waits for a leader .*causes.test.ts:\d+$/),
       '  the servers: s1 down, s2 not serving, s3 down',
-      'At this point, no server can reach a quorum, which is 2 of the 3 voters: s1 and s3 are ' +
-        'down. A leader needs a quorum, and so does every write (chapter 01).',
+      'When the story ends, no server can reach a quorum, which is 2 of the 3 voters: s1 and ' +
+        's3 are down. A leader needs a quorum, and so does every write (chapter 01).',
     ])
   })
 
