@@ -47,7 +47,9 @@ function runDataOf({ stage, checks, recording }: OwnRun): RunData {
     }
   })
 
-  const sentence = breach?.seen.join(' ') ?? ''
+  // The page puts a full stop after the rule, and shows the lines of `seen` as one paragraph.
+  const rule = breach?.rule.replace(/\.$/, '') ?? ''
+  const sentence = breach?.seen.map((line) => line.replace(/\.$/, '')).join('; ') ?? ''
   return {
     ...EMPTY_RUN,
     hosts: [...new Set([...servers, ...packets.flatMap(({ from, to }) => [from, to])])],
@@ -62,7 +64,7 @@ function runDataOf({ stage, checks, recording }: OwnRun): RunData {
       text: UNNAMED.test(client) ? `${client}: ${text}` : text,
     })),
     faults: cutsAfter(faults),
-    violations: breach ? [{ at: breach.at, checker: breach.rule, sentence, evidence: [] }] : [],
+    violations: breach ? [{ at: breach.at, checker: rule, sentence, evidence: [] }] : [],
     panels: ['logs'],
     until,
     live: true,

@@ -39,6 +39,16 @@ describe('a failure', () => {
     expect(await reportOn('A follower truncates its log', 'the leader fails')).toBe(report)
   })
 
+  it('of the sweep names the moment, the fault and the rule, and shows one round', async () => {
+    const report = await reportOn('A follower that gives up keeps its promise')
+    const text = report.replaceAll(/\s+/g, ' ')
+
+    expect(text).toContain('rule acceptedEpoch and currentEpoch never go down')
+    expect(text).toMatch(/right after s\d has synced up to .*, s\d is cut off, so its link/)
+    expect(text).toMatch(/s\d has lowered acceptedEpoch from 2 to 1/)
+    expect(report.match(/partition: /g)).toHaveLength(1)
+  })
+
   it('of generated requests is shrunk to the few that it takes', async () => {
     const report = await reportOn('Only its own children keep a znode from being deleted')
     expect(report).toMatch(/seen .* delete .*: NOTEMPTY, expected ok/)

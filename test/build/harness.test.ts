@@ -67,6 +67,22 @@ describe('the worker', () => {
     expect(replayed?.recording?.breach?.at).toBe(replayed?.recording?.until)
   })
 
+  it('draws the round of the sweep in which a loop does not end', async () => {
+    const files = flatten(referenceOf(7))
+    const loop = 'while (this.kit.disk.acceptedEpoch > this.kit.disk.currentEpoch) {}'
+    files.set('follower.ts', files.get('follower.ts')!.replace('stop(): void {', `$& ${loop}`))
+    const submission = await Submission.load(handIn('late-loop', files), 7, runner)
+
+    const options = { only: 'at any moment', untilFailure: true, timeout: 1000 }
+    const { results } = await submission.check(options)
+    const replayed = await submission.replay(runOf(results[0]!))
+
+    // Only a round that interrupts a recovery reaches the loop.
+    expect(replayed?.report.join('\n')).toMatch(
+      /does not end\n +at .*follower\.ts:\d+\n[\s\S]*LEADERINFO epoch 2[\s\S]*partition: /,
+    )
+  })
+
   it('can be interrupted in an endless loop', async () => {
     const submission = await Submission.load(handIn('loop', LOOPING), 1, runner)
     const checking = submission.check({ untilFailure: true, timeout: 600_000 })

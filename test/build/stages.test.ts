@@ -5,6 +5,7 @@ import { flatten } from '../../exercises/build/commands/workspace.ts'
 import { checksOf } from '../../exercises/build/grader/grade.ts'
 import { loadProgram } from '../../exercises/build/runtime/load.ts'
 import { failureOf, loadFiles, loadReference, summaryOf } from './support.ts'
+import { UNUSUAL_DESIGNS } from './unusual-designs.ts'
 
 describe.each(allStages())('stage $number', ({ number, title, hours, task, hints }) => {
   it('has a page with a task and three hints', () => {
@@ -56,6 +57,23 @@ it('a follower may serve before it has set currentEpoch', async () => {
   const options = { only: 'the leader fails again', seeds: 2 }
   expect(summaryOf(failureOf(program, 7, options))).toBe('passed')
 })
+
+it.each(Object.entries(UNUSUAL_DESIGNS))(
+  'a program that %s may end its roles',
+  async (_, edits) => {
+    const program = await loadReference(7, edits)
+    const checks = [
+      'has lost the leader',
+      'notices at once',
+      'the most recent log wins',
+      'of an earlier round',
+      'at any moment',
+      'a deposed leader',
+    ]
+
+    for (const only of checks) expect(summaryOf(failureOf(program, 7, { only }))).toBe('passed')
+  },
+)
 
 it('the reference of stage 7 has at most 975 lines', () => {
   const lines = [...flatten(referenceOf(7)).values()].join('').split('\n')

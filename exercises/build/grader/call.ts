@@ -76,6 +76,11 @@ export class Call {
     return this.ended()?.outcome === 'ok'
   }
 
+  /** The zxid of its reply, once it has succeeded. Does not wait. */
+  get acknowledgedZxid(): bigint | undefined {
+    return this.hasSucceeded ? this.ended()?.zxid : undefined
+  }
+
   /** True once the server has replied, even with an error. Does not wait. */
   get isAnswered(): boolean {
     return (this.ended()?.outcome ?? 'unknown') !== 'unknown'

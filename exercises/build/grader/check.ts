@@ -17,7 +17,7 @@ export interface Check {
   readonly own?: readonly number[]
   /** Returns null if the run has kept the guarantee. */
   run(subject: Subject, seed: number): Finding | null
-  /** Plays one run with a recorder. With `small`, it plays what is left of a random run. */
+  /** Plays one run with a recorder. With `small`, it plays only the part that has failed. */
   replay(subject: Subject, seed: number, recorder: Recorder, small?: Shrunk): Breach | null
 }
 
@@ -40,8 +40,10 @@ export interface Subject {
 
 /** A run that broke a guarantee. Explaining it takes more runs, so that is a separate step. */
 export interface Finding {
-  /** The first line of what was seen. */
+  /** What was seen, in one line. */
   readonly summary: string
+  /** Set if it takes no more runs to know which part of the check has failed. */
+  readonly small?: Shrunk
   explain(recorder?: Recorder): Explanation
 }
 
@@ -53,13 +55,22 @@ export interface Breach {
   readonly about?: Verdict['subject']
 }
 
-/** What is left of a random run when all that its failure does not need is dropped. */
+/** What is left of a random run or a sweep when all that its failure does not need is dropped. */
 export interface Shrunk {
   /** For the report. */
   readonly lines: readonly string[]
-  /** Either the load and the faults of a world, or the indexes of the generated steps. */
+  /** The load and the faults of a world, the indexes of the generated steps, or a sweep's round. */
   readonly world?: SmallRun
   readonly steps?: readonly number[]
+  readonly round?: RoundName
+}
+
+export interface RoundName {
+  /** An index into the sweep's scripts. */
+  readonly script: number
+  readonly moment: number
+  /** How many events the program has handled in the rounds before this one. */
+  readonly firstStep: number
 }
 
 export interface Explanation extends Breach {

@@ -67,9 +67,11 @@ export function runCheck(check: Check, subject: Subject, seed: number): Finding 
   const finding = check.run(subject, seed)
   const { runaway } = subject.run
   if (runaway === null) return finding
+
+  const small = finding?.small
   const explain = (recorder = new Recorder()) => {
-    check.replay(subject, seed, recorder)
-    return { ...runaway, recorder }
+    check.replay(subject, seed, recorder, small)
+    return { ...runaway, ...(small && { small }), recorder }
   }
   return { summary: runaway.seen[0] ?? '', explain }
 }

@@ -27,7 +27,7 @@ export interface RunName extends Pick<SubjectOptions, 'stuck'> {
 export interface Replayed {
   /** Null if the run has passed. */
   readonly breach: Breach | null
-  /** What is left of a random run that has failed. */
+  /** What is left of a random run or a sweep that has failed. */
   readonly small: Shrunk | undefined
   /** The report on the failure, and the diagram of the whole run. */
   readonly report: readonly string[]

@@ -116,6 +116,7 @@ export class Scene {
   private isSettingUp = false
   private aborted: SceneFailure | null = null
   private visitors = 0
+  private readonly invariants: (() => void)[] = []
   private readonly clientHosts = new Map<string, ClientHost>()
   private readonly disks = new Map<string, { finished: number; contents: Contents }>()
   private readonly recorder: Recorder | undefined
@@ -240,11 +241,20 @@ export class Scene {
     if (this.runUntil(condition, duration)) this.fail(failure)
   }
 
+  /** Calls this function after every event from now on. It must not wait, and fails by `abort`. */
+  always(invariant: () => void): void {
+    this.invariants.push(invariant)
+  }
+
   private runUntil(condition: () => boolean, limit: Millis): boolean {
     const { endings } = this.world
     const { protocolErrors, strayEvents } = this.ensemble.history
-    const isSound = () =>
-      this.aborted === null && endings.length + protocolErrors.length + strayEvents.length === 0
+    const isSound = () => {
+      for (const invariant of this.invariants) invariant()
+      const errors = endings.length + protocolErrors.length + strayEvents.length
+      return this.aborted === null && errors === 0
+    }
+
     const isMet = this.world.runWhile(() => isSound() && !condition(), limit)
     for (const { host, message } of endings) this.fail(`${host} threw: ${message}`)
     for (const { client, what } of [...protocolErrors, ...strayEvents]) {

@@ -1,3 +1,4 @@
+import { APPLY_UNCOMMITTED, DROP_UNCOMMITTED, onGivingUp, REFUSE_CREATES } from './giving-up.ts'
 import { harmless, type Rule, rule } from './rule.ts'
 
 export const STAGE_5: readonly Rule[] = [
@@ -209,6 +210,26 @@ export const STAGE_5: readonly Rule[] = [
     ['leader.ts', 'this.peers.get(link.peer)?.link.close()', ''],
     ['leader.ts', 'peer?.link !== link', 'peer === undefined'],
   ),
+  rule('One ACK can commit several transactions', 'gets the writes in flight', [
+    'leader.ts',
+    'this.service.apply(txn)',
+    'this.service.apply(txn)\nbreak',
+  ]),
+  rule(
+    'A follower that gives up applies nothing more',
+    'has lost the leader',
+    onGivingUp('follower.ts', APPLY_UNCOMMITTED),
+  ),
+  rule(
+    'A follower that gives up answers no write in flight',
+    'notices at once',
+    onGivingUp('follower.ts', REFUSE_CREATES),
+  ),
+  rule('The leader keeps its proposals when it forgets a follower', 'has lost the leader', [
+    'leader.ts',
+    'link.close()\n        this.peers.delete(link.peer)',
+    `link.close()\nthis.peers.delete(link.peer)\n${DROP_UNCOMMITTED}`,
+  ]),
   harmless(
     'The leader refuses a write of a session that has no server',
     'A new leader has only new links, and each connection behind them begins by naming ' +

@@ -1,3 +1,4 @@
+import { DROP_LAST, DROP_UNCOMMITTED, onGivingUp } from './giving-up.ts'
 import { harmless, type Rule, rule } from './rule.ts'
 
 export const STAGE_6: readonly Rule[] = [
@@ -128,6 +129,21 @@ export const STAGE_6: readonly Rule[] = [
     'leader.ts',
     'kit.now - this.startedAt > PEER_TIMEOUT',
     'true',
+  ]),
+  rule(
+    'A follower that gives up keeps its log',
+    'the most recent log wins',
+    onGivingUp('follower.ts', DROP_UNCOMMITTED),
+  ),
+  rule(
+    'A leader that gives up keeps its log',
+    'the most recent log wins',
+    onGivingUp('leader.ts', DROP_LAST),
+  ),
+  rule('Only a looking server follows a LEADING vote', 'of an earlier round', [
+    'election.ts',
+    "isLooking && other.state === 'LEADING'",
+    "other.state === 'LEADING' && other.leader !== this.vote.leader",
   ]),
   harmless(
     'A server that does not lead closes each link to it',

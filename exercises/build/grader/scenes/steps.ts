@@ -1,4 +1,5 @@
 /** Steps that the scenes of several stages share. */
+import type { Call } from '../call.ts'
 import type { Scene } from '../scene.ts'
 
 /** In stage 8, all servers run the program: the scene reads their disks, or stalls them. */
@@ -10,6 +11,12 @@ export const BEFORE_RECOVERY = [5, 6]
 /** The shortest timeout that the kit grants, and how much later than that a session may end. */
 export const SHORT = 4000
 export const GRACE = 3000
+
+/** After this long, every server has synced the last write, even if it works only at ticks. */
+export const SETTLING_TIME = 500
+
+/** Longer than the 2 s of silence after which a server gives up. */
+export const LONG_STALL = 3000
 
 /** A client comes, creates a znode and leaves. Afterwards, nothing is in flight. */
 export function write(s: Scene, server: string, path: string): bigint {
@@ -29,6 +36,21 @@ export function expectZnodes(s: Scene, server: string, ...paths: string[]): void
   for (const path of paths) client.exists(path).ok()
   client.close()
   s.pass(500)
+}
+
+/** Fails if this create has got an error, although it has taken effect. */
+export function expectNoFalseError(s: Scene, call: Call, path: string): void {
+  const outcome = call.outcome()
+  if (call.hasSucceeded || !call.isAnswered) return
+
+  const reader = s.visitor(s.leader)
+  reader.sync()
+  if (reader.exists(path).outcome() !== 'ok') return
+
+  s.rule =
+    'An error tells a client that its write has had no effect. A write in flight may still be ' +
+    'committed, so a server that gives up closes the connection without a reply.'
+  s.fail(`the create of ${path} got the error ${outcome}, but ${path} exists`)
 }
 
 /** Starts all servers after a power cut. */
