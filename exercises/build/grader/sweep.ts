@@ -16,18 +16,18 @@ export interface Round {
   /** The script sets this if the work goes on after its moment. Then another round follows. */
   hasNext: boolean
   /** What the script has done so far. A failure ends with these lines. */
-  readonly story: string[]
+  readonly context: string[]
 }
 
 export type RoundScript = (scene: Scene, round: Round) => void
 
 export function sweep(options: SceneOptions, scripts: readonly RoundScript[]): Check {
   function play(subject: Subject, seed: number, name: RoundName, recorder?: Recorder) {
-    const round: Round = { moment: name.moment, hasNext: false, story: [] }
+    const round: Round = { moment: name.moment, hasNext: false, context: [] }
     const script = (scene: Scene) => scripts[name.script]!(scene, round)
     const found = playScene(options, script, countingFrom(name.firstStep, subject), seed, recorder)
 
-    const breach = found && { ...found, seen: [...found.seen, ...round.story] }
+    const breach = found && { ...found, seen: [...found.seen, ...round.context] }
     return { breach, round }
   }
 
@@ -65,7 +65,7 @@ export function sweep(options: SceneOptions, scripts: readonly RoundScript[]): C
         play(subject, seed, name, recorder)
         return { ...breach, small, recorder }
       }
-      return { summary: [breach.seen[0], ...round.story].join('; '), small, explain }
+      return { summary: [breach.seen[0], ...round.context].join('; '), small, explain }
     },
   }
 }

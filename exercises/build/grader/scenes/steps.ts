@@ -12,7 +12,7 @@ export const BEFORE_RECOVERY = [5, 6]
 export const SHORT = 4000
 export const GRACE = 3000
 
-/** After this long, every server has synced the last write, even if it works only at ticks. */
+/** Enough for messages to arrive and disks to sync, even in a design that waits for ticks. */
 export const SETTLING_TIME = 500
 
 /** Longer than the 2 s of silence after which a server gives up. */
