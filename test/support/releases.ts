@@ -19,6 +19,7 @@ export const RELEASES = {
   '1.0.1': '5bc5783a',
   '1.0.2': '74f62b98',
   '1.0.3': 'c5fbc6e1',
+  '1.0.4': '047fab91',
 }
 
 export type Version = keyof typeof RELEASES
