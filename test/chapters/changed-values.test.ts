@@ -27,6 +27,13 @@ const EDITS = [
     says: 'Answer: Yes, after a pause.',
   },
   {
+    chapter: '00-first-steps',
+    when: 'the old leader never returns',
+    from: 'old.start()',
+    to: '',
+    says: /\ns3 is down\.$/,
+  },
+  {
     chapter: '01-quorums',
     when: 'Ben wants another seat',
     from: /ben\.create\([^,]+/g,
@@ -76,6 +83,20 @@ const EDITS = [
     says: 'has dropped its "error" entry',
   },
   {
+    chapter: '04-zab',
+    when: 'the leader returns at once',
+    from: 'old.powerOff()',
+    to: '$&; sim.heal(); old.start()',
+    says: 'Answer: Both. The voters are in the same epoch, so the longest of their logs wins: s3.',
+  },
+  {
+    chapter: '04-zab',
+    when: 'the leader returns after the election',
+    from: 'old.powerOff()',
+    to: '$&; await sim.sleep(3000); sim.heal(); old.start()',
+    says: 'Answer: Only Ben’s. The voters are in the same epoch',
+  },
+  {
     chapter: '05-znodes',
     when: 'three sales race',
     from: '[lower(), lower()]',
@@ -109,6 +130,27 @@ const EDITS = [
     from: 'phone.partition()',
     to: "await app.delete('/hold-7')",
     says: 'was deleted while the session was still open.',
+  },
+  {
+    chapter: '06-sessions',
+    when: 'the leader fails too',
+    from: 'phone.partition()',
+    to: '$&; (await sim.leader()).powerOff()',
+    says: 'Answer: Not yet. A new leader gives each session a whole timeout.',
+  },
+  {
+    chapter: '06-sessions',
+    when: 'only the leader fails',
+    from: 'phone.partition()',
+    to: 'sim.currentLeader!.powerOff()',
+    says: /Answer: Not at all\..*seat 7 is held for app\.$/s,
+  },
+  {
+    chapter: '06-sessions',
+    when: 'a persistent znode loses its leader',
+    from: /mode: 'EPHEMERAL', (data: 'app'.*phone\.partition\(\))/gs,
+    to: '$1; sim.currentLeader!.powerOff()',
+    says: /Answer: Not at all\..*seat 7 is held for app\.$/s,
   },
   {
     chapter: '07-watches',
