@@ -4,7 +4,7 @@ import http from 'node:http'
 import net from 'node:net'
 import path from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { askWord } from '../../src/cli/four-letter-word.ts'
 import { createClient } from '../../src/index.ts'
 import { purge } from '../../src/node/disk/autopurge.ts'
@@ -52,6 +52,17 @@ async function takenPort(): Promise<number> {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   cleanups.push(() => server.close())
   return (server.address() as net.AddressInfo).port
+}
+
+/** An address of another machine, an unknown name, and a name server that does not answer. */
+const ADDRESS_ERRORS = ['EADDRNOTAVAIL', 'ENOTFOUND', 'EAI_AGAIN']
+
+/** The next HTTP server fails to open its port. A real failure would depend on the network. */
+function failNextListen(code: string): void {
+  const spy = vi.spyOn(http.Server.prototype, 'listen').mockImplementationOnce(() => {
+    throw Object.assign(new Error(code), { code })
+  })
+  cleanups.push(() => spy.mockRestore())
 }
 
 interface Answer {
@@ -204,6 +215,16 @@ describe('the AdminServer', () => {
     ).catch((error: unknown) => error)
     expect(failure).toBeInstanceOf(AdminServerFailed)
     expect(failure).toMatchObject({ exitCode: 4 })
+    expect(String(failure)).toContain('choose another admin.serverPort')
+  })
+
+  it.each(ADDRESS_ERRORS)('advises another address after %s', async (code) => {
+    const port = await freePort()
+    failNextListen(code)
+
+    const failure = serverWith(`admin.serverAddress=127.0.0.1\nadmin.serverPort=${port}`)
+
+    await expect(failure).rejects.toThrow('choose another admin.serverAddress')
   })
 })
 
@@ -261,6 +282,18 @@ describe('metrics for Prometheus', () => {
       `admin.enableServer=false\n${provider}\nmetricsProvider.httpPort=${port}`,
     )
     await expect(failure).rejects.toBeInstanceOf(MetricsPortFailed)
+    await expect(failure).rejects.toThrow('choose another metricsProvider.httpPort')
+  })
+
+  it.each(ADDRESS_ERRORS)('advise another host after %s', async (code) => {
+    const port = await freePort()
+    failNextListen(code)
+
+    const failure = serverWith(
+      `admin.enableServer=false\n${provider}\nmetricsProvider.httpPort=${port}`,
+    )
+
+    await expect(failure).rejects.toThrow('choose another metricsProvider.httpHost')
   })
 })
 
