@@ -24,7 +24,21 @@ export const RELEASES = {
 
 export type Version = keyof typeof RELEASES
 
-export const VERSIONS = Object.keys(RELEASES) as Version[]
+/** The first release of each format of data. */
+const FIRST_OF_A_FORMAT: readonly Version[] = [
+  '0.1.0', // data folders, learners' files in my/, and the recipes' znodes
+  '0.1.0, second release', // the recipes' znodes, format 2
+  '0.2.0', // my/build/ and its kit
+  '0.4.0', // the mark of a standalone member, and a reader's edits in the browser
+  '0.5.0', // format 2 of both, and solutions in the browser
+  '0.6.0', // the book's ZIP file
+]
+
+const ALL = Object.keys(RELEASES) as Version[]
+const SAMPLE = ALL.filter((one) => FIRST_OF_A_FORMAT.includes(one) || one === ALL.at(-1))
+
+/** The releases to try. Plain `.ci/run` takes the sample, which a new release does not enlarge. */
+export const VERSIONS = process.env['ZK_RELEASES'] === 'sample' ? SAMPLE : ALL
 
 /** Only the oldest release is looked up, so that a mistyped later commit still fails. */
 export const HAS_HISTORY =
@@ -41,7 +55,7 @@ export function skipWithoutHistory(): void {
 }
 
 export function versionsBefore(version: Version): Version[] {
-  return VERSIONS.slice(0, VERSIONS.indexOf(version))
+  return ALL.slice(0, ALL.indexOf(version))
 }
 
 export function git(...args: string[]): string {
