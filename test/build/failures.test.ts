@@ -72,6 +72,22 @@ describe('a failure', () => {
     expect(await reportOn('A joining follower gets what it has missed')).not.toContain('set-up')
   })
 
+  it('of an election that never ends is not blamed on the log', async () => {
+    const { edits } = MISTAKES.find(({ rule }) => rule === 'A round times out')!
+    const failure = failureOf(await loadReference(6, edits), 6)
+    expect(failure?.check.name).toBe('an election ends even if the favourite dies')
+  })
+
+  it('of a focused scene shows its rule only for the step that tests it', async () => {
+    const only = 'from one role to the next'
+    const rule = 'A write may be committed although its COMMIT never arrives.'
+    expect(await reportOn('A follower that gives up keeps its log', only)).toContain(rule)
+
+    const stuck = await reportOn('A server that gives up starts to look', only)
+    expect(stuck).toContain('during its set-up')
+    expect(stuck).not.toContain(rule)
+  })
+
   it('shows the PINGs that carry news, and how often they were sent', async () => {
     const report = await reportOn('A follower reports only what it has heard since its last answer')
     expect(report).toMatch(/\d+ times: PING sessions \[0x\w+ 0x\w+\]/)

@@ -36,3 +36,10 @@ it('a journal that is cut at any byte holds the changes before the cut, in order
   expect(expected.map((_, cut) => summary(readJournal(bytes.subarray(0, cut))))).toEqual(expected)
   expect(expected.at(-1)).toBe('7 [8] 3 3')
 })
+
+it('a program that changes the snapshot of a new disk changes no other disk', () => {
+  const { znodes } = readJournal(null).snapshot
+  Object.assign(znodes[0]!, { version: 7 })
+
+  expect(readJournal(null).snapshot.znodes[0]?.version).toBe(0)
+})

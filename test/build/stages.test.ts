@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { allStages, referenceOf } from '../../exercises/build/commands/stages.ts'
 import { flatten } from '../../exercises/build/commands/workspace.ts'
 import { checksOf } from '../../exercises/build/grader/grade.ts'
+import { FOCUSED_SCENES } from '../../exercises/build/grader/scenes/focused/index.ts'
 import { loadProgram } from '../../exercises/build/runtime/load.ts'
 import { failureOf, loadFiles, loadReference, summaryOf } from './support.ts'
 import { UNUSUAL_DESIGNS } from './unusual-designs.ts'
@@ -62,18 +63,18 @@ it.each(Object.entries(UNUSUAL_DESIGNS))(
   'a program that %s may end its roles',
   async (_, edits) => {
     const program = await loadReference(7, edits)
-    const checks = [
-      'has lost the leader',
-      'notices at once',
-      'the most recent log wins',
-      'of an earlier round',
-      'at any moment',
-      'a deposed leader',
-    ]
+    const focused = FOCUSED_SCENES.map(({ name }) => name)
 
-    for (const only of checks) expect(summaryOf(failureOf(program, 7, { only }))).toBe('passed')
+    for (const only of ['at any moment', ...focused]) {
+      expect(summaryOf(failureOf(program, 7, { only }))).toBe('passed')
+    }
   },
 )
+
+it('the rounds of an election may last 2 s', async () => {
+  const program = await loadReference(6, [['election.ts', 'TIMEOUT = 1000', 'TIMEOUT = 2000']])
+  expect(summaryOf(failureOf(program, 6, { seeds: 1 }))).toBe('passed')
+})
 
 it('the reference of stage 7 has at most 975 lines', () => {
   const lines = [...flatten(referenceOf(7)).values()].join('').split('\n')

@@ -1,4 +1,4 @@
-/** Right programs that work differently from the references. The grader must accept them. */
+/** Programs that keep every guarantee, but not as the references do. The grader must accept them. */
 import type { Edit } from '../../exercises/build/mistakes/rule.ts'
 
 /** Runs the reference with a changed kit, and calls `atTick` before each of its ticks. */
@@ -37,8 +37,9 @@ export const UNUSUAL_DESIGNS: Record<string, readonly Edit[]> = {
       }
       const atTick = () => outbox.splice(0).forEach((send) => send())`),
   ],
-  // No client has seen these proposals, and no later leader counts on this copy of them.
-  'gives up early, and as the leader drops what it has not committed': [
+  // The pages forbid both to drop these proposals and to heed a rival's vote. But no client has
+  // seen the proposals, no later leader counts on this copy of them, and an election does no harm.
+  'departs from the pages harmlessly, by giving up early and dropping uncommitted proposals,': [
     [
       'leader.ts',
       'this.service?.stop()',

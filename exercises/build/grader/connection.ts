@@ -93,6 +93,8 @@ export class Connection extends Sender {
   readonly opening: Call
   session: bigint
   lastZxidSeen: bigint
+  /** The position of its latest event among all replies and events. */
+  lastEventPlace = -1
   private events: string[] = []
   private readonly pending: Pending[] = []
   private readonly socket: Socket
@@ -216,6 +218,7 @@ export class Connection extends Sender {
     const { xid, zxid, err } = wire.ReplyHeader.read(reader)
     if (xid === wire.XID_NOTIFICATION) {
       const { type, path } = wire.WatcherEvent.read(reader)
+      this.lastEventPlace = place
       return void this.events.push(`${EVENT_NAMES.get(type)} ${path}`)
     }
 

@@ -3,23 +3,29 @@ import type { Check, Finding, Subject } from './check.ts'
 import { LONG_LIVES } from './generated/long-life.ts'
 import { GENERATED_REQUESTS } from './generated/model.ts'
 import { Recorder } from './recorder.ts'
+import { FOCUSED_SCENES } from './scenes/focused/index.ts'
 import { SCENES } from './scenes/index.ts'
 import { WORLDS } from './worlds.ts'
 
 export { subjectOf } from './subject.ts'
 
-/** The checks of a stage. Its own scenes come first, and the slow random runs last. */
+/**
+ * The checks of a stage. Its own scenes come first, and the slow random runs last. The scenes of
+ * `focused/` rely on what the other scenes test, so they come after those of all stages.
+ */
 export function checksOf(stage: number): Check[] {
   const applies = (check: Check) => check.stage <= stage && !check.except?.includes(stage)
-  const scenes = SCENES.filter(applies)
-    // In stage 8, the program plays each earlier scene both as the leader and as a follower.
-    .map((check) => (stage === 8 && check.own === undefined ? { ...check, seeds: 2 } : check))
+  // In stage 8, the program plays each earlier scene both as the leader and as a follower.
+  const inBothRoles = (check: Check) =>
+    stage === 8 && check.own === undefined ? { ...check, seeds: 2 } : check
+  const scenes = SCENES.filter(applies).map(inBothRoles)
   const requests = GENERATED_REQUESTS.filter(applies)
     // A run on three servers takes longer, and the tree has been tested on one.
     .map((check) => (stage >= 5 ? { ...check, seeds: 2 } : check))
   return [
     ...scenes.filter((check) => check.stage === stage),
     ...scenes.filter((check) => check.stage < stage),
+    ...FOCUSED_SCENES.filter(applies),
     ...requests,
     ...[...LONG_LIVES, ...WORLDS].filter(applies),
   ]

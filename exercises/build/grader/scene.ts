@@ -42,7 +42,8 @@ export interface SceneOptions
 
 const SET_UP_RULE =
   'This run failed during its set-up, before it reached what the check is about. The set-up ' +
-  'needs only that your program starts to serve, opens sessions, and answers ordinary requests.'
+  'needs only that your program serves whenever a quorum is running, opens sessions, and answers ' +
+  'ordinary requests.'
 
 class SceneFailure extends Error {
   /** Undefined for the scene's own rule. */
@@ -109,7 +110,7 @@ export class Scene {
   readonly stage: number
   /** The links that servers have opened so far, to servers that were running. */
   readonly links: { readonly from: string; readonly to: string }[] = []
-  /** A script that tests several rules sets the one that a failure would break. */
+  /** A random run or a sweep tests several rules, and sets the one that a failure would break. */
   rule: string | undefined
   /** False from the first fault on that is not a part of the set-up. */
   private isUndisturbed = true
@@ -155,10 +156,19 @@ export class Scene {
 
   /** Runs steps that only prepare the test. If they fail, the scene's rule is not the cause. */
   setUp<T>(steps: () => T): T {
-    const { isSettingUp } = this
-    this.isSettingUp = true
-    const result = steps()
+    return this.runSteps(steps, true)
+  }
+
+  /** Interrupts a set-up for the steps that test the scene's rule. */
+  test<T>(steps: () => T): T {
+    return this.runSteps(steps, false)
+  }
+
+  private runSteps<T>(steps: () => T, isSettingUp: boolean): T {
+    const before = this.isSettingUp
     this.isSettingUp = isSettingUp
+    const result = steps()
+    this.isSettingUp = before
     return result
   }
 

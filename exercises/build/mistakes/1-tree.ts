@@ -1,4 +1,4 @@
-import { type Rule, rule } from './rule.ts'
+import { harmless, type Rule, rule } from './rule.ts'
 
 export const STAGE_1: readonly Rule[] = [
   rule('The root exists from the start, and all fields of its Stat are 0', 'the root exists', [
@@ -152,4 +152,86 @@ export const STAGE_1: readonly Rule[] = [
     'children.add(nameOf(txn.path))',
     'children.add(txn.path)',
   ]),
+  rule('A name can be almost any text', 'generated requests', [
+    'tree.ts',
+    'this.znodes.has(path)',
+    'this.znodes.has(path) || nameOf(path) in {}',
+  ]),
+  rule('A setData checks the version', 'an old version', [
+    'tree.ts',
+    'version !== -1 &&',
+    "request.op === 'delete' && version !== -1 &&",
+  ]),
+  rule('A delete of a missing znode is refused too', 'znodes form a tree', [
+    'tree.ts',
+    "if (znode === undefined) return refuse('NONODE')",
+    "if (znode === undefined) return request.op === 'delete' ? { kind: 'noop' } : refuse('NONODE')",
+  ]),
+  rule('A new znode has the version 0', 'an old version', [
+    'tree.ts',
+    'version: 0,',
+    'version: 1,',
+  ]),
+  rule('A write is answered with its own zxid', 'each write has a zxid', [
+    'main.ts',
+    'client.reply(request, tree.zxid,',
+    'client.reply(request, isWrite(request) ? tree.zxid - 1n : tree.zxid,',
+  ]),
+  rule('A read takes no zxid', 'each write has a zxid', [
+    'main.ts',
+    'if (!isWrite(request)) return',
+    'if (!isWrite(request)) return tree.zxid++,',
+  ]),
+  rule('The result of a create has the path with its sequence number', 'a sequence number', [
+    'main.ts',
+    'tree.read(change.path)',
+    '{ ...tree.read(change.path), path: request.path }',
+  ]),
+  rule('Each znode has a count of its own', 'each parent numbers', [
+    'tree.ts',
+    'String(parent.creations)',
+    'String(this.znodes.size - 2 + parent.creations - parent.children.size)',
+  ]),
+  rule("A delete removes the name from its parent's children", 'znodes form a tree', [
+    'tree.ts',
+    'parent.children.delete(nameOf(path))',
+    '',
+  ]),
+  rule("A child's delete changes pzxid", 'each write has a zxid', [
+    'tree.ts',
+    'nameOf(path))\n    parent.pzxid = zxid',
+    'nameOf(path))',
+  ]),
+  rule("A child's create leaves the mzxid of its parent alone", 'each write has a zxid', [
+    'tree.ts',
+    'parent.creations = txn.parentCreations',
+    'parent.creations = txn.parentCreations; parent.mzxid = zxid',
+  ]),
+  rule('setData leaves czxid and ctime alone', 'each write has a zxid', [
+    'tree.ts',
+    'mzxid: zxid, mtime: time })',
+    'czxid: zxid, ctime: time, mzxid: zxid, mtime: time })',
+  ]),
+  rule('dataLength counts bytes', 'generated requests', [
+    'tree.ts',
+    'dataLength: data.length',
+    'dataLength: Buffer.from(data).toString().length',
+  ]),
+  rule('numChildren counts the children that exist', 'each write has a zxid', [
+    'tree.ts',
+    'numChildren: children.size',
+    'numChildren: creations',
+  ]),
+  harmless(
+    'A create tests for NONODE before NODEEXISTS',
+    'A znode that exists has a parent, so no request has both errors.',
+  ),
+  harmless(
+    "A transaction has its request's session and xid",
+    'No client sees these fields. From stage 2 on, they find the request that waits.',
+  ),
+  harmless(
+    'Prepare changes nothing, and apply decides nothing',
+    'With one tree in memory, no client can tell. Stage 2 tests both rules.',
+  ),
 ]

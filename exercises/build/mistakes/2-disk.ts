@@ -86,4 +86,57 @@ export const STAGE_2: readonly Rule[] = [
     'if (request === undefined) return',
     'if (request === undefined) return this.advance(connection)',
   ]),
+  rule(
+    "A read does not see its client's later writes",
+    'in the order in which it sent them',
+    [
+      'service.ts',
+      'if (connection.queue.length === 1)',
+      'if (isWrite(request)) this.upstream.submit(client.session, request)\n' +
+        'else if (connection.queue.length === 1)',
+    ],
+    [
+      'service.ts',
+      'const request = txn.xid === connection.xid ? queue.shift() : undefined',
+      'Object.assign(queue.find(({ xid }) => xid === txn.xid) ?? {}, { txn, result: this.resultOf(txn) })\n' +
+        'if (queue.some((each) => isWrite(each) && !each.txn)) return\n' +
+        'for (const each of queue.splice(0)) client.reply(each, (each.txn ?? this.tree).zxid, ' +
+        'each.result ?? this.read(each))\nconst request = undefined',
+    ],
+  ),
+  rule('An invalid request waits for the writes before it', 'a ping waits', [
+    'service.ts',
+    'connection.queue.push(request)',
+    "if (request.op === 'invalid') return client.reply(request, this.tree.zxid, request)\n" +
+      'connection.queue.push(request)',
+  ]),
+  rule(
+    'A transaction is appended before its sync',
+    'survives a power cut',
+    ['main.ts', 'kit.disk.append(txn)', ''],
+    ['main.ts', '() => service.apply(txn)', '() => { kit.disk.append(txn); service.apply(txn) }'],
+  ),
+  rule(
+    'A transaction answers only a request of its session',
+    'a refusal waits',
+    ['service.ts', '{ ...request, xid }', 'request'],
+    ['service.ts', 'txn.xid === connection.xid', 'true'],
+    [
+      'service.ts',
+      'this.connections.get(txn.session)',
+      '[...this.connections.values()].findLast(({ queue }) => queue[0]?.xid === txn.xid)',
+    ],
+  ),
+  rule('After a restart, the two trees share no set of children', 'after a restart, a reader', [
+    'main.ts',
+    '  return {\n',
+    'for (const [path, { children }] of future.znodes) ' +
+      'service.tree.znodes.get(path).children = children\nreturn {\n',
+  ]),
+  rule('After a restart, the two trees share no znode', 'after a restart, a reader', [
+    'main.ts',
+    '  return {\n',
+    "for (const [path, znode] of future.znodes) if (path !== '/') " +
+      'service.tree.znodes.set(path, znode)\nreturn {\n',
+  ]),
 ]

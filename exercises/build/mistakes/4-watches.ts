@@ -1,4 +1,4 @@
-import { type Rule, rule } from './rule.ts'
+import { harmless, type Rule, rule } from './rule.ts'
 
 export const STAGE_4: readonly Rule[] = [
   rule('A data watch fires once', 'a watch fires once', [
@@ -129,4 +129,82 @@ export const STAGE_4: readonly Rule[] = [
     'lastZxidSeen) this.children.add(path)',
     'lastZxidSeen) this.data.add(path)',
   ]),
+  rule('Each connection that watches a znode gets an event', 'belongs to its connection', [
+    'service.ts',
+    'watches.fire(txn)',
+    '{ const { size } = watches.data; watches.fire(txn); if (watches.data.size < size) break }',
+  ]),
+  rule('A refused write fires no watch', 'requests: watches', [
+    'service.ts',
+    'const request = connection.queue.shift()!',
+    "const request = connection.queue.shift()!\nif (txn.kind === 'error' && request.op === " +
+      "'setData') connection.watches.fire({ kind: 'setData', path: request.path })",
+  ]),
+  rule("setData leaves the znode's own child watch alone", 'requests: watches', [
+    'watches.ts',
+    "this.data.delete(txn.path)) this.client.notify('NodeDataChanged'",
+    "this.data.delete(txn.path) | this.children.delete(txn.path)) this.client.notify('NodeDataChanged'",
+  ]),
+  rule("A delete fires the znode's data watch", 'requests: watches', [
+    'watches.ts',
+    'hadDataWatch || hadChildWatch',
+    'hadChildWatch',
+  ]),
+  rule("NodeChildrenChanged has the parent's path", 'has fired is gone', [
+    'watches.ts',
+    "'NodeChildrenChanged', parent)",
+    "'NodeChildrenChanged', path)",
+  ]),
+  rule('setWatches fires NodeDeleted for the data watch of a missing znode', 'never both', [
+    'watches.ts',
+    "stat === undefined ? 'NodeDeleted' : 'NodeDataChanged'",
+    "'NodeDataChanged'",
+  ]),
+  rule('setWatches sets a data watch that has missed nothing', 'never both', [
+    'watches.ts',
+    'lastZxidSeen) this.data.add(path)',
+    'lastZxidSeen) continue',
+  ]),
+  rule('setWatches sets the watch of a znode that is still missing', 'never both', [
+    'watches.ts',
+    'undefined) this.data.add(path)',
+    'undefined) continue',
+  ]),
+  rule('A change of the children at lastZxidSeen is not a missed change', 'never both', [
+    'watches.ts',
+    'stat.pzxid <=',
+    'stat.pzxid <',
+  ]),
+  rule('setWatches does not set a watch that it fires', 'never both', [
+    'watches.ts',
+    'of request.dataWatches) {',
+    'of request.dataWatches) {\nthis.data.add(path)',
+  ]),
+  rule('setWatches replies after its events', 'before its reply', [
+    'service.ts',
+    'client.reply(request, this.tree.zxid, this.read(request, watches))',
+    "if (request.op === 'setWatches') { client.reply(request, this.tree.zxid); this.read(request, " +
+      'watches) } else client.reply(request, this.tree.zxid, this.read(request, watches))',
+  ]),
+  rule('setWatches removes no watch', 'keeps the watches', [
+    'watches.ts',
+    'for (const path of request.dataWatches)',
+    'this.data.clear(); this.children.clear()\nfor (const path of request.dataWatches)',
+  ]),
+  rule(
+    'setWatches compares with the committed tree',
+    'only at committed changes',
+    ['main.ts', '  return {\n', 'service.future = preparer.future\nreturn {\n'],
+    ['service.ts', 'restore(request, this.tree)', 'restore(request, this.future)'],
+  ),
+  rule('setWatches waits in the queue', 'setWatches waits', [
+    'service.ts',
+    'connection.queue.push(request)',
+    "if (request.op === 'setWatches') return client.reply(request, this.tree.zxid, " +
+      'this.read(request, connection.watches))\nconnection.queue.push(request)',
+  ]),
+  harmless(
+    'The watches of a connection end with it',
+    'The kit sends nothing on a closed connection, so these watches only take up memory.',
+  ),
 ]

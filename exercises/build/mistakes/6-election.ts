@@ -1,5 +1,6 @@
+import { FOLLOWER_USES_TIME_OF_DAY } from './5-broadcast.ts'
 import { DROP_LAST, DROP_UNCOMMITTED, onGivingUp } from './giving-up.ts'
-import { harmless, type Rule, rule } from './rule.ts'
+import { harmless, type Rule, rule, unchecked } from './rule.ts'
 
 export const STAGE_6: readonly Rule[] = [
   rule('The higher last zxid wins', 'the most recent log wins', [
@@ -22,7 +23,7 @@ export const STAGE_6: readonly Rule[] = [
     'isQuorum(this.kit, forThisServer.length)',
     '(isQuorum(this.kit, forThisServer.length) || this.vote.round > 3)',
   ]),
-  rule('A repeated vote counts once', 'a long life of five', [
+  rule('A repeated vote counts once', 'a repeated vote', [
     'election.ts',
     'this.votes.set(from,',
     'this.votes.set(this.votes.size,',
@@ -116,9 +117,7 @@ export const STAGE_6: readonly Rule[] = [
   rule(
     "A leader's silence is measured with kit.now",
     'an election ignores',
-    ['follower.ts', 'this.lastHeard = kit.now', 'this.lastHeard = Number(kit.timeOfDay)'],
-    ['follower.ts', 'this.lastHeard = this.kit.now', 'this.lastHeard = Number(this.kit.timeOfDay)'],
-    ['follower.ts', 'this.kit.now - this', 'Number(this.kit.timeOfDay) - this'],
+    ...FOLLOWER_USES_TIME_OF_DAY,
   ),
   rule("A follower's 2 s of silence count from the start", 'never answers', [
     'follower.ts',
@@ -132,19 +131,171 @@ export const STAGE_6: readonly Rule[] = [
   ]),
   rule(
     'A follower that gives up keeps its log',
-    'the most recent log wins',
+    'from one role to the next',
     onGivingUp('follower.ts', DROP_UNCOMMITTED),
   ),
   rule(
     'A leader that gives up keeps its log',
-    'the most recent log wins',
+    'from one role to the next',
     onGivingUp('leader.ts', DROP_LAST),
   ),
-  rule('Only a looking server follows a LEADING vote', 'of an earlier round', [
+  rule('Only a looking server follows a LEADING vote', 'a late LEADING vote', [
     'election.ts',
     "isLooking && other.state === 'LEADING'",
     "other.state === 'LEADING' && other.leader !== this.vote.leader",
   ]),
+  rule('Zxids are compared as numbers', 'zxids as numbers', [
+    'protocol.ts',
+    'a.zxid > b.zxid',
+    'String(a.zxid) > String(b.zxid)',
+  ]),
+  rule('A server votes with the last zxid that its log has now', 'the most recent log wins', [
+    'election.ts',
+    'zxid: disk.lastZxid',
+    'zxid: (disk.zxidAtStart ??= disk.lastZxid)',
+  ]),
+  rule('A server adopts a better candidate', 'one tree', [
+    'election.ts',
+    'if (isBetter(other, this.vote)) this.vote = other',
+    '',
+  ]),
+  rule("A server's own vote counts towards its quorum", 'another server takes over', [
+    'election.ts',
+    '[this.vote.leader, ...this.votes.values()]',
+    '[...this.votes.values()]',
+  ]),
+  rule(
+    'A looking server repeats its vote',
+    'another server takes over',
+    [
+      'election.ts',
+      '// Votes can be lost,',
+      "if (this.sent === this.vote.leader + ' ' + this.restarts) return\nthis.sent = this.vote.leader + ' ' + this.restarts\n// Votes can be lost,",
+    ],
+    ['election.ts', 'restart(): void {', 'restart(): void {\nthis.restarts = this.kit.now'],
+  ),
+  rule('A round that times out forgets its votes', 'times out forgets', [
+    'election.ts',
+    'ROUND_TIMEOUT) this.beginRound(this.vote.round + 1)',
+    'ROUND_TIMEOUT) { this.vote = voteForSelf(this.kit, this.vote.round + 1); ' +
+      'this.roundStart = this.kit.now }',
+  ]),
+  rule('After a round has timed out, a server votes for itself', 'the favourite dies', [
+    'election.ts',
+    'ROUND_TIMEOUT) this.beginRound(this.vote.round + 1)',
+    'ROUND_TIMEOUT) { const { vote } = this; this.beginRound(vote.round + 1); ' +
+      'this.vote = { ...vote, round: vote.round + 1 } }',
+  ]),
+  rule('A server that joins a later round votes for itself first', 'make a candidate better', [
+    'election.ts',
+    'this.beginRound(other.round)',
+    '{ this.beginRound(other.round); this.vote = other }',
+  ]),
+  rule(
+    'A server that gives up forgets the votes of its last election',
+    'cannot win with its old votes',
+    [
+      'election.ts',
+      'restart(): void {\n    this.beginRound(this.vote.round + 1)',
+      'restart(): void {\nthis.vote = voteForSelf(this.kit, this.vote.round + 1)\n' +
+        'this.roundStart = this.kit.now',
+    ],
+  ),
+  rule('A follower stays, whatever the round of a LOOKING vote', 'a long life', [
+    'main.ts',
+    "if (message.kind === 'VOTE')",
+    "if (role instanceof Follower && message.state === 'LOOKING' && " +
+      "message.round > election.vote.round + 1) giveUp('')\nif (message.kind === 'VOTE')",
+  ]),
+  rule(
+    'A follower that gives up does not just connect to its leader again',
+    'another server takes over',
+    [
+      'main.ts',
+      'role?.stop()',
+      'role?.stop()\nif (role instanceof Follower) { role = new Follower(kit, election.vote.leader, ' +
+        "giveUp); return kit.announce('looking') }",
+    ],
+  ),
+  rule("A leader that gives up announces 'looking'", 'a minority has no leader', [
+    'main.ts',
+    'role?.stop()',
+    'role?.stop()\nif (role instanceof Leader) { role = null; return election.restart() }',
+  ]),
+  rule(
+    'A follower keeps its log when it begins its role',
+    'from one role to the next',
+    onGivingUp('follower.ts', 'if (this.service) this.kit.applied = this.service.tree.zxid'),
+    [
+      'follower.ts',
+      'this.kit = kit',
+      'this.kit = kit; kit.disk.truncate(kit.applied ?? kit.disk.lastZxid)',
+    ],
+  ),
+  rule(
+    'A new leader checks writes against its whole log',
+    'builds both trees',
+    onGivingUp('follower.ts', 'if (this.service) this.kit.applied = this.service.tree.zxid'),
+    [
+      'leader.ts',
+      'Preparer(kit, new Tree(kit.disk.log)',
+      'Preparer(kit, Object.assign(new Tree(kit.disk.log.filter(({ zxid }) => zxid <= ' +
+        '(kit.applied ?? zxid))), { zxid: kit.disk.lastZxid })',
+    ],
+    onGivingUp('leader.ts', 'this.kit.applied = undefined'),
+  ),
+  rule(
+    'A new leader answers reads from its whole log',
+    'builds both trees',
+    onGivingUp('follower.ts', 'if (this.service) this.kit.applied = this.service.tree.zxid'),
+    [
+      'leader.ts',
+      'Service(new Tree(kit.disk.log)',
+      'Service(Object.assign(new Tree(kit.disk.log.filter(({ zxid }) => zxid <= ' +
+        '(kit.applied ?? zxid))), { zxid: kit.disk.lastZxid })',
+    ],
+    onGivingUp('leader.ts', 'this.kit.applied = undefined'),
+  ),
+  harmless(
+    'Between equal logs, it is the higher id that wins',
+    'Any fixed order of the ids ends the election.',
+  ),
+  harmless(
+    'A server leads only if it votes for itself',
+    'Its voters have no more than it has, and a second leader finds no quorum of followers.',
+  ),
+  harmless(
+    'A server that joins a later round also records the vote that has named it',
+    'The sender repeats that vote at its next tick.',
+  ),
+  harmless(
+    'A follower answers a LOOKING vote too',
+    "Until stage 8, the leader's answer is enough.",
+  ),
+  harmless(
+    'A leader that gives up closes its links',
+    'Its followers then give up after 2 s of silence, instead of at once.',
+  ),
+  harmless(
+    "A new leader forgets where its sessions were, and its followers' ACKs",
+    'Each connection begins by naming its server, and here no log is ever truncated.',
+  ),
+  unchecked(
+    'A server that joins a later round forgets all votes',
+    'that a server forgets the votes when it joins a later round',
+  ),
+  unchecked(
+    'A server that gives up begins the next round',
+    'that it takes a new round number when it gives up',
+  ),
+  harmless(
+    'A server that has a role does not even give up at a LEADING vote of a rival',
+    'That only costs an election.',
+  ),
+  unchecked(
+    'A server whose disk hangs stays out of the election',
+    'Advice that the grader does not check.** While `kit.disk.isSyncing`',
+  ),
   harmless(
     'A server that does not lead closes each link to it',
     'The other server then gives up after 2 s of silence, instead of at once.',
@@ -156,5 +307,9 @@ export const STAGE_6: readonly Rule[] = [
   harmless(
     "A vote carries its candidate's zxid",
     'A server still votes only for a log as recent as its own, and the best one repeats its vote.',
+  ),
+  unchecked(
+    "A server's later vote replaces its first one",
+    "does not always notice a server that keeps a sender's first vote",
   ),
 ]

@@ -17,6 +17,8 @@ const BY_STAGE = [STAGE_1, STAGE_2, STAGE_3, STAGE_4, STAGE_5, STAGE_6, STAGE_7,
 
 export type Mistake = TestedRule & { readonly stage: number }
 
-export const MISTAKES: readonly Mistake[] = BY_STAGE.flatMap((rules, i) =>
-  rules.flatMap((rule) => ('edits' in rule ? [{ ...rule, stage: i + 1 }] : [])),
+export const RULES = BY_STAGE.flatMap((rules, i) =>
+  rules.map((rule) => ({ ...rule, stage: i + 1 })),
 )
+
+export const MISTAKES: readonly Mistake[] = RULES.filter((rule) => 'edits' in rule)

@@ -1,5 +1,5 @@
 /** A rule of a stage's page, and how the grader notices a server that breaks it. */
-export type Rule = TestedRule | HarmlessRule
+export type Rule = TestedRule | HarmlessRule | UncheckedRule
 
 export interface TestedRule {
   readonly rule: string
@@ -15,6 +15,13 @@ export interface HarmlessRule {
   readonly harmlessBecause: string
 }
 
+/** A rule that matters, but that no short scene can test without failing a right program. */
+export interface UncheckedRule {
+  readonly rule: string
+  /** The words with which the stage's page says so. */
+  readonly pageSays: string
+}
+
 /** A text that occurs once in a file, and its replacement. */
 export type Edit = readonly [file: string, text: string, replacement: string]
 
@@ -24,4 +31,8 @@ export function rule(text: string, caughtBy: string, ...edits: Edit[]): TestedRu
 
 export function harmless(text: string, harmlessBecause: string): HarmlessRule {
   return { rule: text, harmlessBecause }
+}
+
+export function unchecked(text: string, pageSays: string): UncheckedRule {
+  return { rule: text, pageSays }
 }

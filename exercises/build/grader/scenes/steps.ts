@@ -96,3 +96,41 @@ export function loseMessagesOf(s: Scene, server: string): void {
     network.breakConnections(server, other)
   }
 }
+
+/**
+ * Leaves the leader with five transactions that no other server has, and then kills it. The other
+ * two servers elect a new leader. Returns the old one.
+ */
+export function strandProposals(s: Scene): string {
+  return s.setUp(() => {
+    const old = s.leader
+    const clients = [1, 2, 3, 4, 5].map(() => s.visitor(old))
+    s.pass(200)
+    s.partition(old)
+    for (const client of clients) client.create(`/stranded-${client.name}`)
+    s.pass(200)
+    loseMessagesOf(s, old)
+    s.cutPower(old, ...clients.map(({ name }) => name))
+    s.heal()
+    untilNewLeader(s)
+    return old
+  })
+}
+
+/** A server that chooses an epoch and then crashes is left with such a promise. */
+export function plantPromise(s: Scene, server: string, acceptedEpoch: number): void {
+  s.narrate(`${server} has promised epoch ${acceptedEpoch} in an election that failed`)
+  s.editDisk(server, (disk) => Object.assign(disk, { acceptedEpoch }))
+}
+
+/** True if the log of this server of the student has a create of this path. */
+export function hasLogged(s: Scene, server: string, path: string): boolean {
+  return s.disk(server).log.some((txn) => txn.kind === 'create' && txn.path === path)
+}
+
+/** Waits until the leader has replied to the write in flight. Its COMMIT has not arrived yet. */
+export function untilLeaderReplies(s: Scene): void {
+  const leader = s.member(s.leader)
+  const { lastZxid } = leader
+  s.until(`${leader.name} to reply to the write`, () => leader.lastZxid > lastZxid)
+}
