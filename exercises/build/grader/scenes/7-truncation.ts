@@ -44,8 +44,9 @@ export const TRUNCATION: readonly Check[] = [
       stage: 7,
       name: 'a follower with other proposals keeps what it shares with the leader',
       rule:
-        'A follower removes only the proposals that the leader lacks. If it starts again from ' +
-        "an empty log, or from stage 8's snapshot, a power cut costs it acknowledged writes.",
+        'A follower removes only the proposals that the leader lacks. If the leader makes it ' +
+        'start again from an empty log (or, in stage 8, sends SNAP instead of TRUNC), a power cut ' +
+        'costs it writes that it has acknowledged.',
     },
     (s) => {
       const zxid = write(s, s.leader, '/seat')

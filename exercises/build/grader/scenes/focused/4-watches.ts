@@ -2,12 +2,18 @@
 import type { Call } from '../../call.ts'
 import type { Check } from '../../check.ts'
 import type { Connection } from '../../connection.ts'
+import type { Scene } from '../../scene.ts'
 import { focused } from './focused.ts'
 
 /** Sends a setWatches with a data watch and a child watch for this path. */
 function restoreWatches(connection: Connection, path: string): Call {
   const lists = { dataWatches: [path], existWatches: [], childWatches: [path] }
   return connection.setWatches({ ...lists, relativeZxid: connection.lastZxidSeen })
+}
+
+/** A server that sends no events at all must not pass. Earlier scenes test the events themselves. */
+function untilEvent(s: Scene, connection: Connection): void {
+  s.until(`an event for ${connection.name}`, () => connection.lastEventPlace >= 0)
 }
 
 export const WATCHES: readonly Check[] = [
@@ -51,6 +57,7 @@ export const WATCHES: readonly Check[] = [
 
       const failure = 'ada got an event while no disk had the change'
       s.test(() => s.never(failure, () => ada.takeEvents().length > 0, 500))
+      untilEvent(s, ada)
     },
   ),
   focused(
@@ -66,8 +73,9 @@ export const WATCHES: readonly Check[] = [
       ada.create('/a').ok()
 
       s.stallDisks(s.servers, 300)
-      ada.create('/b')
+      ada.setData('/a', 'x')
       s.test(() => restoreWatches(ada, '/a').ok())
+      untilEvent(s, ada)
     },
   ),
   focused(
@@ -81,7 +89,7 @@ export const WATCHES: readonly Check[] = [
     (s) => {
       const ada = s.session('ada')
       const { place } = restoreWatches(ada, '/deleted').ok()
-      s.pass(100)
+      untilEvent(s, ada)
 
       if (ada.lastEventPlace < place) return
       s.test(() => s.fail("the reply to ada's setWatches came before an event for /deleted"))
