@@ -94,7 +94,7 @@ const EDITS = [
     when: 'the leader returns after the election',
     from: 'old.powerOff()',
     to: '$&; await sim.sleep(3000); sim.heal(); old.start()',
-    says: 'Answer: Only Ben’s. The voters are in the same epoch',
+    says: /Answer: Only Ben’s\. The voters are in the same epoch.*dropped its sale of \/seat-3/s,
   },
   {
     chapter: '05-znodes',
