@@ -1,4 +1,4 @@
-/** Programs that keep every guarantee, but not as the references do. The grader must accept them. */
+/** Programs that keep every guarantee in an unusual way. The grader must accept them. */
 import type { Edit } from '../../exercises/build/mistakes/rule.ts'
 
 /** Runs the reference with a changed kit, and calls `atTick` before each of its ticks. */

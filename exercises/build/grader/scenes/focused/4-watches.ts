@@ -11,7 +11,7 @@ function restoreWatches(connection: Connection, path: string): Call {
   return connection.setWatches({ ...lists, relativeZxid: connection.lastZxidSeen })
 }
 
-/** A server that sends no events at all must not pass. Earlier scenes test the events themselves. */
+/** A server that sends no events must not pass. Earlier scenes test the events themselves. */
 function untilEvent(s: Scene, connection: Connection): void {
   s.until(`an event for ${connection.name}`, () => connection.lastEventPlace >= 0)
 }
