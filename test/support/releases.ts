@@ -20,6 +20,7 @@ export const RELEASES = {
   '1.0.2': '74f62b98',
   '1.0.3': 'c5fbc6e1',
   '1.0.4': '047fab91',
+  '1.1.0': 'c8b97b71',
 }
 
 export type Version = keyof typeof RELEASES
