@@ -165,6 +165,12 @@ describe('a program', () => {
     expect(report).toMatch(/shows a client 0x\w+, which no server had synced/)
   })
 
+  it('whose zxids never grow is not sent writes without end', async () => {
+    const edit: Edit = ['service.ts', 'reply(request, txn.zxid,', 'reply(request, 0n,']
+    const failure = failureOf(await loadReference(6, [edit]), 6, { only: 'zxids as numbers' })
+    expect(failure?.summary ?? '').not.toContain('has handled')
+  })
+
   it('cannot keep its data in a variable across a crash', async () => {
     const edits: Edit[] = [
       ['main.ts', '  const tree = new Tree([])', ''],

@@ -130,7 +130,10 @@ export const ELECTION: readonly Check[] = [
       const [behind] = s.followers as [string]
       const ada = s.session('ada', leader)
       const writeUpTo = (zxid: bigint) => {
-        while (ada.lastZxidSeen < zxid) ada.setData('/', 'x').ok()
+        // The count ends the loop if the zxids of a wrong program do not grow.
+        for (let count = 0; count < zxid && ada.lastZxidSeen < zxid; count++) {
+          ada.setData('/', 'x').ok()
+        }
         s.pass(SETTLING_TIME)
       }
 
