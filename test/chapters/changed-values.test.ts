@@ -14,6 +14,20 @@ const EDITS = [
   },
   {
     chapter: '00-first-steps',
+    when: 'the app’s server falls silent',
+    from: 'old.powerOff()',
+    to: 'servers[0]!.powerOff()',
+    says: 'seconds. If the app’s own server falls silent, the app waits for two thirds',
+  },
+  {
+    chapter: '00-first-steps',
+    when: 'the app’s server closes its connection',
+    from: 'old.powerOff()',
+    to: 'servers[0]!.kill()',
+    says: /The app hears "ok" after \S+ seconds\.\n/,
+  },
+  {
+    chapter: '00-first-steps',
     when: 'two servers fail',
     from: 'old.powerOff()',
     to: 'old.powerOff(); servers[0]!.powerOff()',
@@ -95,6 +109,20 @@ const EDITS = [
     from: 'old.powerOff()',
     to: '$&; await sim.sleep(3000); sim.heal(); old.start()',
     says: /Answer: Only Ben’s\. The voters are in the same epoch.*dropped its sale of \/seat-3/s,
+  },
+  {
+    chapter: '04-zab',
+    when: 'the leader logs a further sale',
+    from: 'old.powerOff()',
+    to: "void sell('/seat-4', 'Eve'); await sim.sleep(20); $&",
+    says: 'has dropped its sale of /seat-3 and its sale of /seat-4,',
+  },
+  {
+    chapter: '04-zab',
+    when: 'Cleo’s sale reaches the disk after the fault',
+    from: /await sim\.sleep\(20\)(\s+const .*)?\s+old\.powerOff\(\)/g,
+    to: '$1; old.partition()',
+    says: 'has dropped its sale of /seat-3,',
   },
   {
     chapter: '05-znodes',
@@ -262,6 +290,16 @@ it.each(EDITS)('$chapter stays true if $when', async ({ chapter, from, to, says 
 })
 
 describe('a saved script that passes fewer arguments to its helpers', () => {
+  it('stays true in chapter 04 if it looks at the old log once, and names no epoch', async () => {
+    const today = fileAt('chapters/04-zab.ts')
+    const saved = today
+      .replace('longestLogOfVoters(sim, oldEpoch)', 'longestLogOfVoters(sim)')
+      .replace('old.powerOff()', 'const before = old.log; $&')
+      .replace('everLogged()', 'before')
+
+    expect(await narrationOf(saved)).toBe(await narrationOf(today))
+  })
+
   it('stays true in chapter 02 if s1 and s3 swap their parts', async () => {
     const source = fileAt('chapters/02-paxos.ts')
       .replace("secondProposal(world, 's3')", 'secondProposal(world)')
