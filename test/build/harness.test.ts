@@ -5,7 +5,7 @@ import { dirname, join, relative } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { gradeStages } from '../../exercises/build/commands/grade.ts'
 import { runOf, Submission } from '../../exercises/build/commands/judge.ts'
-import { referenceOf } from '../../exercises/build/commands/stages.ts'
+import { allStages, referenceOf } from '../../exercises/build/commands/stages.ts'
 import { flatten } from '../../exercises/build/commands/workspace.ts'
 import { loadProgram } from '../../exercises/build/runtime/load.ts'
 import { grade } from '../../exercises/support/grade.ts'
@@ -151,6 +151,15 @@ describe('the grades of a class', () => {
         /no points: the hand-in has no build\/main\.ts/,
       ].map((line) => expect.stringMatching(line)),
     )
+  })
+
+  it.each(allStages())('give the starter no point up to stage $number', async ({ number }) => {
+    const folder = dirname(handIn(`starter-${number}`, flatten('exercises/build/starter')))
+
+    const report = await grade([folder], undefined, { stage: number })
+
+    expect(report.folders[0]?.stages.filter(({ kept }) => kept > 0)).toEqual([])
+    expect(formatGrades(report).join('\n')).toContain('no points: every check fails')
   })
 
   it('do not punish a program that is ahead, and no longer runs on one server', async () => {

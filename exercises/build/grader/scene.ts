@@ -1,7 +1,7 @@
 /**
  * A scene is a scripted run: a few clients, faults at chosen moments, and expected answers. It
- * judges from outside, by replies, announced roles and disks, and never by a server's messages. So
- * it accepts every design that keeps the guarantees.
+ * judges from outside, by replies, announced roles and disks, and never by a server's messages,
+ * because it should accept any design that follows the pages.
  */
 import { formatId, type Millis } from '../../../src/kernel/index.ts'
 import {
@@ -115,6 +115,7 @@ export class Scene {
   /** False from the first fault on that is not a part of the set-up. */
   private isUndisturbed = true
   private isSettingUp = false
+  private hasTestBegun = false
   private aborted: SceneFailure | null = null
   private visitors = 0
   private readonly invariants: (() => void)[] = []
@@ -159,8 +160,12 @@ export class Scene {
     return this.runSteps(steps, true)
   }
 
-  /** Interrupts a set-up for the steps that test the scene's rule. */
+  /**
+   * Interrupts a set-up for the steps that provoke the mistake, or that look for it. A program may
+   * throw long after such a step, so no later exception counts as a failure of the set-up.
+   */
   test<T>(steps: () => T): T {
+    this.hasTestBegun = true
     return this.runSteps(steps, false)
   }
 
@@ -266,7 +271,11 @@ export class Scene {
     }
 
     const isMet = this.world.runWhile(() => isSound() && !condition(), limit)
-    for (const { host, message } of endings) this.fail(`${host} threw: ${message}`)
+    for (const { host, message } of endings) {
+      const seen = `${host} threw: ${message}`
+      if (this.hasTestBegun) throw new SceneFailure(this.rule, [seen])
+      this.fail(seen)
+    }
     for (const { client, what } of [...protocolErrors, ...strayEvents]) {
       this.fail(`${client} rejects a message: ${what}`)
     }

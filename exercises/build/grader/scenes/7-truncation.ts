@@ -11,7 +11,7 @@ import { SETTLING_TIME, strandProposals, write } from './steps.ts'
 /** Starts a server that is down. At no moment of its joining may its disk lack this zxid. */
 function returnAndKeep(s: Scene, server: string, zxid: bigint): void {
   const before = s.disk(server).size
-  s.start(server)
+  s.test(() => s.start(server))
   s.untilAllServe()
   s.pass(100)
 

@@ -25,7 +25,7 @@ export const DISK: readonly Check[] = [
       s.stallDisks(s.servers, 2 * SETTLING_TIME)
       ada.create('/a/uncommitted')
       ben.setData('/a', 'uncommitted')
-      s.pass(200)
+      s.test(() => s.pass(200))
 
       // A design may let the read wait for the disk.
       const read = cy.getChildren('/a')

@@ -29,7 +29,7 @@ export const WATCHES: readonly Check[] = [
       const ada = s.session('ada')
       const paths = ['/a', '/b', '/c']
       for (const path of paths) ada.create(path).ok()
-      for (const path of paths) restoreWatches(ada, path).ok()
+      for (const path of paths) s.test(() => restoreWatches(ada, path).ok())
 
       ada.setData('/a', 'x').ok()
       ada.create('/b/child').ok()
@@ -88,7 +88,7 @@ export const WATCHES: readonly Check[] = [
     },
     (s) => {
       const ada = s.session('ada')
-      const { place } = restoreWatches(ada, '/deleted').ok()
+      const { place } = s.test(() => restoreWatches(ada, '/deleted').ok())
       untilEvent(s, ada)
 
       if (ada.lastEventPlace < place) return

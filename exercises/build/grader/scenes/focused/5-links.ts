@@ -107,7 +107,7 @@ export const LINKS: readonly Check[] = [
       s.stallDisks(allExcept(s, follower), 2 * SETTLING_TIME)
       const call = ada.create('/seat')
       s.pass(200)
-      s.breakConnections(s.leader, follower)
+      s.test(() => s.breakConnections(s.leader, follower))
       untilRejoined(s, follower)
       if (call.outcome() !== 'ok') return
 
@@ -131,7 +131,7 @@ export const LINKS: readonly Check[] = [
       s.delay(s.leader, ada.server, 2 * SETTLING_TIME)
       ada.setData('/counter', 'once')
       s.pass(SETTLING_TIME)
-      s.breakConnections(s.leader, ada.server)
+      s.test(() => s.breakConnections(s.leader, ada.server))
       untilRejoined(s, ada.server)
       s.pass(SETTLING_TIME)
 
@@ -186,7 +186,7 @@ export const LINKS: readonly Check[] = [
       const ada = s.reconnect(old)
       ada.opening.ok()
       ada.setData('/config', 'new').ok()
-      s.pass(Math.max(0, arrival - s.world.now) + SETTLING_TIME)
+      s.test(() => s.pass(Math.max(0, arrival - s.world.now) + SETTLING_TIME))
 
       const ben = s.session('ben', s.leader)
       s.test(() => ben.getData('/config').hasData('new'))

@@ -39,11 +39,11 @@ function loseCommit(s: Scene, link: LinkEnd, survivor: Survivor): boolean {
   untilLeaderReplies(s)
   if (link === 'breaks') {
     s.narrate(`the connections between ${leader} and ${follower} break`)
-    loseMessagesOf(s, leader)
+    s.test(() => loseMessagesOf(s, leader))
     // The follower must also keep the write when it begins to join again.
     s.nextLink()
   }
-  s.partition(leader)
+  s.test(() => s.partition(leader))
   s.aimAt(() => !s.isServing(leader) && !s.isServing(follower))
 
   s.kill(survivor === 'leader' ? follower : leader)
@@ -104,7 +104,7 @@ function keepVoteTooLong(s: Scene): void {
 
   s.kill('s1', 's2', 's3')
   s.heal()
-  s.start('s4')
+  s.test(() => s.start('s4'))
   expectNoWinnerWithoutSeat(s, 's1')
 }
 
@@ -145,7 +145,7 @@ export const ELECTION: readonly Check[] = [
 
       s.kill(leader)
       s.pass(200)
-      s.start(behind)
+      s.test(() => s.start(behind))
       s.until('a new leader', () => s.ensemble.leader() !== null)
       expectSeatInLog(s)
     },
@@ -168,7 +168,7 @@ export const ELECTION: readonly Check[] = [
 
       s.start(behind)
       s.pass(ROUND_END + SETTLING_TIME)
-      s.start(best)
+      s.test(() => s.start(best))
       s.until('a new leader', () => s.ensemble.leader() !== null)
       expectSeatInLog(s)
     },
@@ -189,7 +189,7 @@ export const ELECTION: readonly Check[] = [
       write(s, s.leader, '/seat')
 
       s.kill('s2', 's3', 's4')
-      s.start('s1', 's5')
+      s.test(() => s.start('s1', 's5'))
       expectNoWinnerWithoutSeat(s, 's2')
     },
   ),

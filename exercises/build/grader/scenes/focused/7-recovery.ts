@@ -20,7 +20,7 @@ function loseLockAndLeadAgain(s: Scene): void {
 
   const { leader } = s
   s.session('ben', leader).create('/lock', 'Ben', 'EPHEMERAL').ok()
-  s.heal()
+  s.test(() => s.heal())
   s.untilAllServe()
 
   // The third server misses a write, so the old leader wins the next election.
@@ -35,7 +35,7 @@ function loseLockAndLeadAgain(s: Scene): void {
 
   const ada = s.reconnect(first, s.leader)
   ada.opening.ok()
-  ada.close()
+  s.test(() => ada.close())
   const cy = s.session('cy', s.leader)
   s.test(() => cy.getData('/lock').hasData('Ben'))
 }
@@ -56,7 +56,7 @@ export const RECOVERY: readonly Check[] = [
 
       plantPromise(s, best, s.disk(best).acceptedEpoch + 1000)
       watchEpochs(s)
-      s.start(best, behind)
+      s.test(() => s.start(best, behind))
       s.untilAllServe()
     },
   ),
@@ -78,7 +78,7 @@ export const RECOVERY: readonly Check[] = [
       s.stallDisks([slow], 1200)
       s.aimAt(() => s.disk(returning).acceptedEpoch > epoch)
       s.kill(returning)
-      s.start(returning)
+      s.test(() => s.start(returning))
 
       s.until('a new leader', () => s.ensemble.leader() !== null)
       s.test(() => s.until(`${returning} to serve`, () => s.isServing(returning)))
@@ -101,7 +101,7 @@ export const RECOVERY: readonly Check[] = [
 
       s.stallDisks([slow], 1200)
       ada.create('/seat').ok()
-      s.kill(leader)
+      s.test(() => s.kill(leader))
 
       if (!s.aimAt(() => s.disk(winner).currentEpoch > epoch)) return
       s.stallDisks([slow], SETTLING_TIME)
@@ -123,7 +123,7 @@ export const RECOVERY: readonly Check[] = [
       const ben = s.session('ben')
       s.pass(SETTLING_TIME)
 
-      s.partition(s.leader, ben.server)
+      s.test(() => s.partition(s.leader, ben.server))
       if (ben.create('/minority').outcome() !== 'ok') return
       s.test(() => s.fail("ben's create was acknowledged, but only two of five servers have it"))
     },

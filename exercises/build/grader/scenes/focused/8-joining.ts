@@ -28,11 +28,11 @@ function crashAfterTruncation(s: Scene, link: 'ends' | 'is replaced'): void {
   if (!s.aimAt(() => hasIt(returning), SETTLING_TIME)) return
   s.pass(50)
 
-  if (link === 'ends') s.breakConnections(leader, returning)
-  else {
+  s.test(() => {
+    if (link === 'ends') return s.breakConnections(leader, returning)
     killUnnoticed(s, returning)
     s.start(returning)
-  }
+  })
   if (!s.aimAt(() => !hasIt(returning), 1000)) return
   if (link === 'ends') s.kill(returning)
   else killUnnoticed(s, returning)
@@ -52,7 +52,7 @@ function killUnnoticed(s: Scene, follower: string): void {
 /** Starts a server that is down. It must not set currentEpoch while `isOutdated` holds. */
 function returnAndRepair(s: Scene, server: string, isOutdated: (disk: Contents) => boolean): void {
   const before = s.disk(server)
-  s.start(server)
+  s.test(() => s.start(server))
   s.untilAllServe()
   s.pass(100)
 
@@ -131,7 +131,7 @@ export const JOINING: readonly Check[] = [
 
       s.session('ada', s.leader).delete('/deleted').ok()
       write(s, s.leader, '/later')
-      s.heal()
+      s.test(() => s.heal())
       s.untilAllServe()
 
       const ben = s.session('ben', 's1')
@@ -156,7 +156,7 @@ export const JOINING: readonly Check[] = [
       for (const path of paths) ada.create(path)
       ada.sync()
 
-      s.start('s1')
+      s.test(() => s.start('s1'))
       s.nextLink()
       // Backwards, so that some znodes change before the snapshot reaches them.
       for (const path of paths.toReversed()) ada.setData(path, 'changed').ok()
@@ -184,7 +184,7 @@ export const JOINING: readonly Check[] = [
       first.create('/lock', '', 'EPHEMERAL').ok()
       write(s, s.leader, '/seat')
 
-      s.start('s3')
+      s.test(() => s.start('s3'))
       s.untilAllServe()
       makeLeader(s, 's3')
 

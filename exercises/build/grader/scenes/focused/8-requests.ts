@@ -18,7 +18,7 @@ function breakLinkWithOpenRequests(s: Scene) {
   const resumption = s.reconnect(ben).opening
   s.pass(200)
 
-  s.breakConnections(leader, 's1')
+  s.test(() => s.breakConnections(leader, 's1'))
   s.until('s1 to give up', () => !s.isServing('s1'))
   return { sync, resumption }
 }
@@ -48,7 +48,7 @@ export const REQUESTS: readonly Check[] = [
       s.pass(100)
 
       s.delay('s3', 's2', 3 * SETTLING_TIME)
-      ada.sync()
+      s.test(() => ada.sync())
       cy.create('/seat').ok()
       expectSeatAfterSync(s, ben)
     },
@@ -115,7 +115,7 @@ export const REQUESTS: readonly Check[] = [
       ada.send(SYNC)
       s.pass(100)
 
-      s.breakConnections('s3', 's1')
+      s.test(() => s.breakConnections('s3', 's1'))
       s.until('s1 to give up', () => !s.isServing('s1'))
       if (!s.aimAt(() => s.isServing('s1'), 2000)) return
       const again = s.reconnect(ben)
@@ -142,7 +142,9 @@ export const REQUESTS: readonly Check[] = [
 
       s.delay(s.leader, lagging, 2 * SETTLING_TIME)
       old.create('/seat').ok()
-      if (s.reconnect(old, lagging).opening.outcome() !== 'SESSIONEXPIRED') return
+
+      const outcome = s.test(() => s.reconnect(old, lagging).opening.outcome())
+      if (outcome !== 'SESSIONEXPIRED') return
       s.test(() => s.fail(`ada's session is open, but ${lagging} has answered SESSIONEXPIRED`))
     },
   ),

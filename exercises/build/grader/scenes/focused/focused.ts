@@ -1,6 +1,7 @@
 /**
  * A focused scene tests one rule in a situation that takes some work to reach. That work is its
- * set-up, so the student reads the rule only if a step inside `s.test` fails.
+ * set-up. The step that provokes the mistake goes inside `s.test`, and so do those that look for
+ * it. A wait for an election stays outside, because it can time out for many other reasons.
  */
 import type { Check } from '../../check.ts'
 import type { Scene, SceneOptions } from '../../scene.ts'
