@@ -1,5 +1,5 @@
 /**
- * The rules that the pages and the kit state, each with the mistake that leaves it out. A test
+ * Rules that the pages and the kit state, most of them with one mistake that breaks them. A test
  * plants each mistake into the reference solution, and makes sure that the grader catches it with
  * its usual seeds. The mistakes are also good material for a class.
  */
