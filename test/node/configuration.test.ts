@@ -1,3 +1,4 @@
+import { isAscii } from 'node:buffer'
 import fs from 'node:fs'
 import { sep } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
@@ -191,6 +192,26 @@ describe('a standalone zoo.cfg', () => {
     fs.writeFileSync(file, `dataDir=${root}\nsecureClientPort=2281\n${line}`)
 
     expect(readClientAddresses(file, new Map()).secureClientPortAddress).toBe(address)
+  })
+
+  it.for(['dataDir', 'dataLogDir'] as const)('names the garbled %s of Apache', (key, { skip }) => {
+    skip(!isAscii(Buffer.from(root)), 'the temporary folder would be garbled too')
+    const lines = Object.entries({ dataDir: '$', [key]: `$/${key}/café` })
+    const cfg = lines.map((line) => line.join('=')).join('\n')
+    expect(load({ cfg }).warnings).toEqual([])
+
+    const garbled = `${root}/${key}/cafÃ©`
+    fs.mkdirSync(`${garbled}/version-2`, { recursive: true })
+    const configuration = load({ cfg })
+
+    expect(configuration.warnings).toEqual([expect.stringContaining(`its data in ${garbled},`)])
+    expect(configuration[key]).toBe(`${root}/${key}/café`)
+  })
+
+  it('does not take a folder in ASCII for a garbled one', () => {
+    fs.mkdirSync(`${root}/cafe/version-2`, { recursive: true })
+
+    expect(load({ cfg: 'dataDir=$/cafe' }).warnings).toEqual([])
   })
 
   it('warns that preferIPv4Stack does not close IPv6', () => {

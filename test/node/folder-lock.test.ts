@@ -21,6 +21,14 @@ it('refuses a locked folder until it is unlocked', async ({ skip }) => {
   onTestFinished(await lockFolder(folder))
 })
 
+it('names both settings, because two servers may share either folder', async ({ skip }) => {
+  skip(IS_WINE, WINE_HAS_NO_LOCK)
+  const folder = newFolder()
+  onTestFinished(await lockFolder(folder))
+
+  await expect(lockFolder(folder)).rejects.toThrow('its own dataDir and dataLogDir')
+})
+
 it('does not refuse a new folder after a locked one was deleted', async () => {
   const folder = path.join(newFolder(), 'version-2')
   // ext4 gives a new folder the lowest free inode number.
