@@ -223,11 +223,18 @@ export function expectSameAnswers(actual: readonly string[], expected: readonly 
       .toBe(expected[i])
 }
 
-/** Lines that our shell adds to those of 3.8.0, or that only describe a build. */
+/**
+ * zkCli.sh can miss that a `deleteall` has failed, because `ZKUtil.deleteInBatch` wakes the caller
+ * before it records the error. `test/shell/` makes sure that our shell prints this line.
+ */
+const FAILED_DELETEALL = 'Failed to delete some node(s) in the subtree!\n'
+
+/** Removes lines that our shell adds to those of 3.8.0, or that depend on the build or the run. */
 function withoutDifferences(text: string): string {
   return text
     .replace(/^(Type help for|ZooKeeper no longer has) .*/m, usageText())
     .replace(WARNINGS, '')
+    .replace(FAILED_DELETEALL, '')
     .replace(/^org\.apache\.commons\.cli\.\w+: /gm, '')
     .replace(/^\t(exit|help) \n/gm, '')
     .replace(/(CLI version: [\d.]+).*/, '$1')
