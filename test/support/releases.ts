@@ -21,6 +21,7 @@ export const RELEASES = {
   '1.0.3': 'c5fbc6e1',
   '1.0.4': '047fab91',
   '1.1.0': 'c8b97b71',
+  '1.1.1': '5dec0a37',
 }
 
 export type Version = keyof typeof RELEASES
