@@ -42,6 +42,20 @@ const EDITS = [
   },
   {
     chapter: '00-first-steps',
+    when: 'the leader restarts at once',
+    from: 'old.powerOff()',
+    to: 'old.kill(); old.start()',
+    says: 'There was a new election, and a majority has chosen s3.',
+  },
+  {
+    chapter: '00-first-steps',
+    when: 'a follower fails after an earlier election',
+    from: /(const old = .*)old\.powerOff\(\)/gs,
+    to: 'await (await sim.leader()).restart(); await stableLeader(sim); $1servers[1]!.kill()',
+    says: 'A majority still follows',
+  },
+  {
+    chapter: '00-first-steps',
     when: 'the old leader never returns',
     from: 'old.start()',
     to: '',
@@ -109,6 +123,20 @@ const EDITS = [
     from: 'old.powerOff()',
     to: '$&; await sim.sleep(3000); sim.heal(); old.start()',
     says: /Answer: Only Ben’s\. The voters are in the same epoch.*dropped its sale of \/seat-3/s,
+  },
+  {
+    chapter: '04-zab',
+    when: 'the election comes between the sales',
+    from: 'const ben = sell',
+    to: 'const ben = await sell',
+    says: /Answer: Both\..* whether Ben’s sale was confirmed.* Cleo’s sale came after the election/,
+  },
+  {
+    chapter: '04-zab',
+    when: 'the election comes before both sales',
+    from: 'const ben = sell',
+    to: 'await sim.sleep(5000); $&',
+    says: /Answer: Both\..* wins: s2\. It sold \/seat-2 and \/seat-3 after the election\.\n/,
   },
   {
     chapter: '04-zab',

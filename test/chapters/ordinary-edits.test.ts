@@ -15,7 +15,7 @@ const STUCK = /^08.* servers\[0\]!\.partition\(\) → (kill|powerOff|pause)$/
 
 const NO_QUORUM = 'no server can reach a quorum'
 
-const LEADS = /\b(s\d),? leads\b|(?:new leader,|wins:|vote to|still follows) (s\d)/g
+const LEADS = /\b(s\d),? leads\b|(?:new leader,|wins:|vote to|still follows|has chosen) (s\d)/g
 
 const BUYERS = { Ada: 'Zoe', Ben: 'Max', Cleo: 'Ines', Dan: 'Tom' }
 const PATHS = {
