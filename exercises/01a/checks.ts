@@ -96,6 +96,7 @@ function ensembles(): Sids[] {
   return [1, 2, 3, 4, 5, 6].map((size) => Array.from({ length: size }, (_, i) => BigInt(i + 1)))
 }
 
+/** Such as "s1, s7". A bare id would read as a count. */
 function listed(sids: Sids): string {
-  return sids.length === 0 ? 'none' : sids.join(', ')
+  return sids.length === 0 ? 'none' : sids.map((sid) => `s${sid}`).join(', ')
 }

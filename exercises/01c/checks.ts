@@ -1,3 +1,4 @@
+import { listOf } from '../../src/kernel/index.ts'
 import { majority } from '../../src/quorum/majority.ts'
 import { SyncedLearnerTracker } from '../../src/quorum/tracker.ts'
 import { same, showBoolean, subsets } from '../support/check.ts'
@@ -90,9 +91,9 @@ export const checks: Checks = {
 }
 
 function listed(agreed: readonly bigint[]): string {
-  return agreed.length === 0
-    ? 'no server has agreed'
-    : `servers that have agreed: ${agreed.join(', ')}`
+  if (agreed.length === 0) return 'no server has agreed'
+  if (agreed.length === 1) return `server ${agreed[0]} has agreed`
+  return `servers ${listOf(agreed)} have agreed`
 }
 
 const formatAnswer = showBoolean('decided', 'not decided')

@@ -51,8 +51,8 @@ describe('the judge of exercises', () => {
   it("describes a wrong answer's case, without a stack trace", async () => {
     const verdict = formatVerdict(majority, await verdictOn('return sids.size > half')).join('\n')
     expect(verdict).toContain(
-      '✗ servers without a vote do not count\n\n      given     servers with a vote: 1; ' +
-        'servers that agree: 7\n      expected  no quorum\n      seen      a quorum\n',
+      '✗ servers without a vote do not count\n\n      given     servers with a vote: s1; ' +
+        'servers that agree: s7\n      expected  no quorum\n      seen      a quorum\n',
     )
     expect(verdict).not.toMatch(/^ *at /m)
   })
