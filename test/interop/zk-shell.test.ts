@@ -1,7 +1,7 @@
 /** Our shell and zkCli.sh must print the same and exit with the same code, on one Java server. */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { afterAll, beforeAll, it } from 'vitest'
+import { afterEach, beforeEach, it } from 'vitest'
 import { java, zkCli } from '../../tools/oracle.ts'
 import { root } from '../../tools/root.ts'
 import { Ensemble } from '../../tools/servers.ts'
@@ -13,13 +13,15 @@ const zk = [process.execPath, join(root, 'bin/zk.js')] as const
 
 describeWith([java, 'the package zookeeper (zkCli.sh)'], 'zk beside zkCli.sh', () => {
   let ensemble: Ensemble
-  beforeAll(async () => {
+
+  // A retry needs a new server, because the failed attempt has left its znodes behind.
+  beforeEach(async () => {
     ensemble = await Ensemble.start(['java'], {
       tickTime: 500,
       extra: { extendedTypesEnabled: true },
     })
   })
-  afterAll(() => ensemble?.[Symbol.asyncDispose]())
+  afterEach(() => ensemble?.[Symbol.asyncDispose]())
 
   it('every line has the same answer', async () => {
     const { address } = ensemble.server(1)
