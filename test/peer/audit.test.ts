@@ -3,9 +3,11 @@
  * with those of Java.
  */
 import { expect, it } from 'vitest'
+import { encode } from '../../src/jute/index.ts'
 import { formatId } from '../../src/kernel/index.ts'
-import { CreateMode, OpCode } from '../../src/wire/index.ts'
-import { createFrame, LoneServer, requestFrame } from '../support/lone-server.ts'
+import { auditLines } from '../../src/peer/clients/audit.ts'
+import { CreateMode, KeeperErrorCode, OpCode, ReplyHeader } from '../../src/wire/index.ts'
+import { createFrame, frame, LoneServer, requestFrame } from '../support/lone-server.ts'
 
 /**
  * A server whose user is `zk`, with one client; the audit log so far, without the number of the
@@ -56,6 +58,16 @@ it('lets no client write a field or a line of its own', () => {
       '\tznode=/a\\u0009result=success\\u000auser=root\tznode_type=persistent\tresult=failure',
     ),
   ])
+})
+
+it.each([
+  [0, 'operation=reconfig\tznode=/zookeeper/config\tresult=success'],
+  [KeeperErrorCode.NOAUTH, 'operation=reconfig\tresult=failure'],
+])('names the znode of a reconfig only if it succeeds: error %i', (err, fields) => {
+  const request = { sessionId: 1n, type: OpCode.reconfig, payload: new Uint8Array(), authInfo: [] }
+  const reply = frame(encode(ReplyHeader, { xid: 1, zxid: 1n, err }))
+
+  expect(auditLines(request as never, reply)).toEqual([`session=0x1\t${fields}`])
 })
 
 it('is off by default', () => {
