@@ -23,3 +23,8 @@ function heapArguments(file: string): readonly string[] {
     ? []
     : [`--max-old-space-size=${megabytes}`]
 }
+
+/** The most heap that `-Xmx` can give a server with these arguments, in bytes. */
+export function availableHeap(): number {
+  return explicitHeapLimit() ?? Number.POSITIVE_INFINITY
+}

@@ -377,3 +377,65 @@ describe('zk-server', { timeout: 300_000 }, () => {
     )
   })
 })
+
+describe('the warnings of zk-server', () => {
+  const TYPO =
+    'line 5: maxClientCnxn is not a setting of ZooKeeper and has no effect: ' +
+    'did you mean maxClientCnxns?'
+
+  /** Starts a server, stops it, and returns the lines of standard error after `Using config`. */
+  async function warningsOf(subcommand: string, cfg: string): Promise<string[]> {
+    const { code, stdout, stderr } = await zkServer(subcommand, cfg)
+    await zkServer('stop', cfg)
+
+    expect(code).toBe(0)
+    expect(stdout).toMatch(/^(Stopping .*\n)?Starting zookeeper \.\.\. STARTED\n$/)
+    return stderr.trimEnd().split('\n').slice(1)
+  }
+
+  it.each(['start', 'restart'])('appear once at %s, as plain text', async (subcommand) => {
+    const { cfg } = await setUp('maxClientCnxn=5\nnio.a=1\nnio.a=1\nred\u001b=1\n')
+
+    expect(await warningsOf(subcommand, cfg)).toEqual([
+      `Warning: ${TYPO}`,
+      expect.stringContaining('nio.a has no effect'),
+      expect.stringContaining('red\\u001b is not a setting'),
+    ])
+  })
+
+  it('appear once if the start fails', async () => {
+    const { cfg, port } = await setUp('maxClientCnxn=5\nnio.a=1\nnio.a=1\n')
+    await using other = net.createServer().listen(port, '127.0.0.1')
+    await once(other, 'listening')
+
+    const { stderr } = await zkServer('start', cfg)
+    expect(stderr.match(/did you mean|nio\.a/g)).toEqual(['did you mean', 'nio.a'])
+  })
+
+  it('include a missing client port', async () => {
+    const { cfg, folder } = await setUp()
+    fs.writeFileSync(cfg, `dataDir=${folder}/data\nadmin.enableServer=false\n`)
+
+    expect(await warningsOf('start', cfg)).toEqual([expect.stringContaining('no client port')])
+  })
+
+  it('are absent for the sample file', async () => {
+    const sample = fs.readFileSync(`${root}/conf/zoo_sample.cfg`, 'utf8')
+    const { cfg } = await setUp(sample.replace(/^(dataDir|clientPort)=.*/gm, ''))
+
+    expect(await warningsOf('start', cfg)).toEqual([])
+  })
+
+  it('name -Xmx only if the server does not get that heap', async ({ onTestFinished }) => {
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const { cfg } = await setUp()
+    vi.stubEnv('JVMFLAGS', '-Xmx16g')
+    vi.stubEnv('NODE_OPTIONS', '')
+    expect(await warningsOf('start', cfg)).toEqual([])
+
+    vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=512')
+    expect(await warningsOf('start', cfg)).toEqual([
+      expect.stringContaining('-Xmx16g has no effect'),
+    ])
+  })
+})
