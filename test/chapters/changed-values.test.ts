@@ -1,7 +1,8 @@
 /** A reader changes one value in a chapter's script, and its helpers must still tell the truth. */
 import { describe, expect, it } from 'vitest'
+import { textOf } from '../../chapters/support/views.ts'
 import { fileAt } from '../../scripts/book/library.ts'
-import { narrationOf } from './edited.ts'
+import { narrationOf, playEdited } from './edited.ts'
 import { allowFailedRequests } from './failed-requests.ts'
 
 const EDITS = [
@@ -315,6 +316,14 @@ it.each(EDITS)('$chapter stays true if $when', async ({ chapter, from, to, says 
   expect(source).toMatch(from)
 
   expect(await narrationOf(source.replaceAll(from, to))).toMatch(says)
+})
+
+it('chapter 00 shows one REQUEST for a sale after the app has moved to a follower', async () => {
+  const source = fileAt('chapters/00-first-steps.ts').replace('old.powerOff()', '$&; old.start()')
+  const { chapter, played } = await playEdited({ source })
+
+  const secondSale = textOf(chapter, [played]).split('loses power')[1]!
+  expect(secondSale.match(/REQUEST/g)).toHaveLength(1)
 })
 
 describe('a saved script that passes fewer arguments to its helpers', () => {

@@ -80,7 +80,7 @@ describe('going through a story', () => {
     expect(stdout).toMatch(/reach s2\.\n.*reach s3\.\n\(event 3 of \d+\)\n\n.*reach s2\./)
     expect(stdout.match(/^\(event (\d+) of \1\)$/gm)).toHaveLength(2)
     expect(stdout.match(/^n, space, Enter: next/gm)).toHaveLength(1)
-    expect(stdout.match(/^A message leaves/gm)).toHaveLength(2)
+    expect(stdout.match(/^A message is sent/gm)).toHaveLength(2)
   })
 
   it('loses no key when several arrive together', () => {
