@@ -6,8 +6,8 @@
 import { X509Certificate } from 'node:crypto'
 import fs from 'node:fs'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFailed, vi } from 'vitest'
+import { installApache, VERSIONS } from '../support/apache.ts'
 import { codeBlock, OperatorShell } from '../support/manual.ts'
-import { installApache, VERSIONS } from './apache.ts'
 import { ARCHIVE, need, ROOT } from './manual.ts'
 import { eventually, type Host, leaderAmong, modeOf, Network } from './network.ts'
 

@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
-import { ROOT } from './manual.ts'
+import { root } from '../../tools/root.ts'
 
 export const VERSIONS = ['3.8.0', '3.9.5'] as const
 
@@ -14,7 +14,7 @@ export function installApache(version: (typeof VERSIONS)[number], home: string):
   fs.copyFileSync('/usr/share/zookeeper/bin/zkServer.sh', `${home}/bin/zkServer.sh`)
   if (version === '3.9.5') {
     const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${home}/lib`]
-    execFileSync('mvn', ['-q', '-B', '-f', `${ROOT}/test/interop/apache-3.9/pom.xml`, ...goal])
+    execFileSync('mvn', ['-q', '-B', '-f', `${root}/test/interop/apache-3.9/pom.xml`, ...goal])
   }
   // Debian's jar does not name netty-codec, without which its TLS ports do not work.
   const debian = '/usr/share/java/zookeeper.jar:/usr/share/java/netty-codec.jar'
@@ -23,7 +23,7 @@ export function installApache(version: (typeof VERSIONS)[number], home: string):
 
 /** Debian replaces zkEnv.sh by fixed paths. This one knows `--config` and java.env. */
 const zkEnv = (classPath: string) => `
-ZOOCFGDIR=$2; shift 2
+if [ "$1" = --config ]; then ZOOCFGDIR=$2; shift 2; else ZOOCFGDIR=$ZOOBINDIR/../conf; fi
 ZOOCFG=$ZOOCFGDIR/zoo.cfg
 . "$ZOOCFGDIR/java.env"
 JAVA=java CLASSPATH='${classPath}' ZOO_LOG_DIR=$HOME/apache-logs JMXDISABLE=true
