@@ -164,7 +164,7 @@ describeWith([java], 'taking over an installation of Apache ZooKeeper', () => {
       await expectStop(`export ZOOCFGDIR=~/other; ${TO_OURS}`, 'other/zoo.cfg differs')
 
       await type(`unset ZOOCFGDIR; ${TO_OURS}`)
-      await expectStop(`export ZOOCFGDIR=~/other; ${TO_APACHE}`, 'reads another zoo.cfg')
+      await expectStop(`export ZOOCFGDIR=~/other; ${TO_APACHE}`, 'this server does not read')
     })
 
     it('if the pid file names another process', async () => {
