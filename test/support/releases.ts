@@ -22,6 +22,7 @@ export const RELEASES = {
   '1.0.4': '047fab91',
   '1.1.0': 'c8b97b71',
   '1.1.1': '5dec0a37',
+  '1.1.2': '738468bc',
 }
 
 export type Version = keyof typeof RELEASES
