@@ -35,6 +35,8 @@ export class Network {
   private readonly resolver = new Resolver()
   private tls: ServerTls
   private readonly listeners = new Map<Port, Set<PortListener>>()
+  /** The ports that are open, or have been. */
+  private readonly everOpened = new Set<Port>()
   /** How servers authenticate to each other. Null if they do not. */
   private readonly auth: QuorumAuth | null
   private readonly saslAcceptor: SaslAcceptor | null
@@ -89,6 +91,7 @@ export class Network {
     const listeners = this.listeners.get(port) ?? new Set()
     const listener = new PortListener(server, where, this.resolver.lookup, (failure) => {
       if (failure === null) {
+        this.everOpened.add(port)
         const warning =
           port === 'election'
             ? warnOfLoopback(host, (server.address() as net.AddressInfo).address)
@@ -104,6 +107,13 @@ export class Network {
       this.deliver({ kind: 'listenFailed', port, message: failure })
     })
     this.listeners.set(port, listeners.add(listener))
+  }
+
+  /** The IP addresses on which a port listens now. Null if the port has not been open yet. */
+  addressesOf(port: Port): readonly string[] | null {
+    if (!this.everOpened.has(port)) return null
+    const listeners = [...(this.listeners.get(port) ?? [])]
+    return listeners.flatMap(({ address }) => address ?? []).map(plainAddress)
   }
 
   unlisten(port: Port): void {

@@ -13,6 +13,8 @@ export interface AdminCaller {
   readonly remoteAddress: string
   /** False if the caller would need a certificate to connect as a client, or could not at all. */
   readonly hasOpenClientPort: boolean
+  /** True if the caller is on another host, and has called an address that is not for clients. */
+  readonly isAtOtherAddress: boolean
   /**
    * What the command needs. `client`: it shows paths or resets counters. `root`: it is for the
    * owner of the root. `readAll`: it also reveals all znodes, and the operator has not allowed that
@@ -31,10 +33,14 @@ const PRIVATE_ZNODES =
   'The backup would reveal znodes or ACLs that you may not read. Log in as a user who may, ' +
   'or protect the root znode with an ACL, or set admin.snapshot.enabled=true in zoo.cfg'
 
-const NOT_A_CLIENT =
-  'This server demands a login or a certificate from its clients, or serves only local ones. ' +
+const SEND_CREDENTIALS =
   'Send the credentials of the superuser, or protect the root znode with an ACL and send those ' +
   'of its owner'
+
+const NOT_A_CLIENT =
+  'This server demands a login or a certificate from its clients, or serves only local ones'
+
+const OTHER_ADDRESS = 'No client port listens at the address that you have called'
 
 const GRANTED: AdminVerdict = { status: 200, error: null }
 
@@ -46,29 +52,37 @@ const GRANTED: AdminVerdict = { status: 200, error: null }
  * `Commands.handleAuthorization`, which check only the root.
  */
 export function authorizeAdmin(
-  { authorization, remoteAddress, hasOpenClientPort, needs }: AdminCaller,
+  { authorization, remoteAddress, hasOpenClientPort, isAtOtherAddress, needs }: AdminCaller,
   { tree }: ZKDatabase,
   settings: PeerSettings,
 ): AdminVerdict {
   const mayConnect = (ids: readonly Id[]) =>
-    hasOpenClientPort && maySend([...initialIds(remoteAddress, null, settings), ...ids], settings)
+    hasOpenClientPort &&
+    !isAtOtherAddress &&
+    maySend([...initialIds(remoteAddress, null, settings), ...ids], settings)
+  const refuse = (status: 401 | 403, error: string) => ({
+    status,
+    error: isAtOtherAddress ? `${error}. ${OTHER_ADDRESS}. ${SEND_CREDENTIALS}` : error,
+  })
+
   if (needs === 'client' && mayConnect([])) return GRANTED
-  if (authorization === undefined)
-    return { status: 401, error: 'Auth info is missing for the command' }
+  if (authorization === undefined) return refuse(401, 'Auth info is missing for the command')
+
   const [scheme = '', data, ...more] = authorization.split(' ')
   const credentials = data === undefined ? null : utf8(data)
   const ids =
     more.length > 0 ? null : prove(scheme, credentials, { remoteAddress, subject: null }, settings)
-  if (ids === null) return { status: 401, error: 'Not authenticated' }
+  if (ids === null) return refuse(401, 'Not authenticated')
   if (needs === 'client' && mayConnect(ids)) return GRANTED
 
   const { access } = requestRules(settings)
-  if (!ownsRoot(ids, tree, access)) return { status: 403, error: 'Not authorized' }
+  if (!ownsRoot(ids, tree, access)) return refuse(403, 'Not authorized')
   const isRootOpen = ownsRoot([], tree, access)
   if (!isRootOpen || ids.some(({ scheme }) => scheme === 'super')) return GRANTED
-  if (!mayConnect(ids)) return { status: 403, error: NOT_A_CLIENT }
-  if (needs === 'readAll' && !mayReadAll(ids, tree, access))
-    return { status: 403, error: PRIVATE_ZNODES }
+
+  if (isAtOtherAddress) return refuse(403, 'Not authorized')
+  if (!mayConnect(ids)) return refuse(403, `${NOT_A_CLIENT}. ${SEND_CREDENTIALS}`)
+  if (needs === 'readAll' && !mayReadAll(ids, tree, access)) return refuse(403, PRIVATE_ZNODES)
   return GRANTED
 }
 
