@@ -89,6 +89,11 @@ async function startApache(file = ''): Promise<void> {
   await zk.create('/secret', { acl: [{ perms: 31, id: { scheme: 'digest', id: 'ada:x' } }] })
 }
 
+/** Gives Apache flags that are not in its configuration folder. */
+async function addToScripts(flags: string): Promise<void> {
+  await type(`echo 'JVMFLAGS+=" ${flags}"' >> apache-zookeeper/bin/zkEnv.sh`)
+}
+
 /** Checks the data, the access list and the flag of java.env, and writes one more znode. */
 async function expectServedBy(kind: Kind): Promise<void> {
   expect(await servingKind()).toBe(kind)
@@ -125,6 +130,8 @@ describeWith([java], 'taking over an installation of Apache ZooKeeper', () => {
   afterEach(removeHost)
 
   it('keeps data and protections, there and back, with each block typed twice', async () => {
+    // Debian's service and Apache's JMX port add these flags, which protect nothing.
+    await addToScripts('-Dzookeeper.root.logger=INFO -Dzookeeper.jmx.log4j.disable=true')
     await startApache('conf/zoo.cfg')
     expect(await type(INSTALL)).toContain('Installed')
     expect(await type('stat -c %a zookeeper')).toBe('700\n')
@@ -139,7 +146,61 @@ describeWith([java], 'taking over an installation of Apache ZooKeeper', () => {
     await expectStop(TO_APACHE, 'is a server of Apache ZooKeeper')
   })
 
+  describe('and port 8080', () => {
+    async function configureAdminServer(lines: string): Promise<void> {
+      await type('mkdir -p {snapshots,logs}/version-2; sed -i /^admin/d $apache/zoo.cfg')
+      fs.appendFileSync(`${home}/apache-zookeeper/conf/zoo.cfg`, lines)
+    }
+
+    it.each([
+      '',
+      'admin.serverAddress=0.0.0.0',
+      'admin.serverAddress=127.0.0.1\nadmin.serverAddress=0.0.0.0',
+      '#admin.serverAddress=127.0.0.1',
+      'admin.enableServer=true\nadmin.snapshot.enabled=',
+    ])('installs nothing with %j', async (lines) => {
+      await configureAdminServer(lines)
+
+      await expect(type(INSTALL)).rejects.toThrow('port 8080 could hand out your data')
+      expect(fs.existsSync(`${home}/zookeeper`)).toBe(false)
+    })
+
+    it.each([
+      'admin.serverAddress=127.0.0.1',
+      'admin.serverAddress = localhost\r\n',
+      'admin.serverAddress=0.0.0.0\nadmin.snapshot.enabled=false',
+      'admin.snapshot.enabled=true',
+    ])('installs with %j', async (lines) => {
+      await configureAdminServer(lines)
+
+      expect(await type(INSTALL)).toContain('Installed')
+    })
+  })
+
   describe('stops while the old server serves', () => {
+    it.each([
+      '-Dzookeeper.ssl.keyStore.password=hunter2',
+      '-Djava.security.auth.login.config=hunter2',
+      '-Djute.maxbuffer=2222222',
+    ])('until java.env has the flag %s', async (flag) => {
+      const [name, value] = flag.split('=')
+      // Apache does not start without the JAAS file that a flag names.
+      await type('touch apache-zookeeper/hunter2 hunter2')
+      await addToScripts(flag)
+      await startApache()
+      await type(INSTALL)
+      await type(`printf '%s\\n' '# ${flag}' CLIENT_JVMFLAGS=${flag} >> zookeeper/conf/java.env`)
+
+      const refusal = await type(TO_OURS).catch(String)
+      expect(refusal).toContain(`lacks Apache's ${name}\n`)
+      expect(refusal).not.toContain(value)
+      await expectServedBy('java')
+
+      await type(`echo 'SERVER_JVMFLAGS+=" ${flag}"' >> zookeeper/conf/java.env`)
+      await type(TO_OURS)
+      await expectServedBy('ours')
+    })
+
     it('if dataLogDir is relative', async () => {
       await type(`sed -i 's/^dataLogDir=.*/dataLogDir=logs/' $apache/zoo.cfg`)
       await type('mkdir -p logs/version-2')
