@@ -403,13 +403,26 @@ describe('the warnings of zk-server', () => {
     ])
   })
 
-  it('appear once if the start fails', async () => {
-    const { cfg, port } = await setUp('maxClientCnxn=5\nnio.a=1\nnio.a=1\n')
+  it.each(['start', 'restart'])('come before the last line of %s', async (subcommand) => {
+    const { cfg, folder } = await setUp('maxClientCnxn=5\n')
+    const file = path.join(folder, 'both-streams')
+    const output = fs.openSync(file, 'a')
+    spawnSync(process.execPath, [PROGRAM, subcommand, cfg], { stdio: ['ignore', output, output] })
+    fs.closeSync(output)
+    await zkServer('stop', cfg)
+
+    const lines = fs.readFileSync(file, 'utf8').trimEnd().split('\n')
+    expect(lines.slice(-2)).toEqual([`Warning: ${TYPO}`, 'Starting zookeeper ... STARTED'])
+  })
+
+  it('appear if the start fails', async () => {
+    const { cfg, port } = await setUp('maxClientCnxn=5\n')
     await using other = net.createServer().listen(port, '127.0.0.1')
     await once(other, 'listening')
 
-    const { stderr } = await zkServer('start', cfg)
-    expect(stderr.match(/did you mean|nio\.a/g)).toEqual(['did you mean', 'nio.a'])
+    const { stdout, stderr } = await zkServer('start', cfg)
+    expect(stdout).toBe('Starting zookeeper ... FAILED TO START\n')
+    expect(stderr).toContain(`Warning: ${TYPO}`)
   })
 
   it('include a missing client port', async () => {
