@@ -9,7 +9,8 @@ import path from 'node:path'
 import { expectArgument } from '../client/index.ts'
 import { createPeer, type Peer, type ServerMode } from '../peer/index.ts'
 import { gatherFacts } from './admin/process-info.ts'
-import { loadConfiguration, type ServerConfiguration } from './config/load.ts'
+import type { ServerConfiguration } from './config/load.ts'
+import { type Settings, warningsAbout, writeConfiguration } from './config/test-configuration.ts'
 import { NodeDisk } from './disk/disk.ts'
 import { NodeHost, type ServerMachine } from './host.ts'
 import { hostOptions } from './host-options.ts'
@@ -40,8 +41,6 @@ export interface TestEnsembleOptions {
   /** Receives the log lines of all servers. */
   readonly log?: (line: string) => void
 }
-
-type Settings = Readonly<Record<string, string | number | boolean>>
 
 const HOST = '127.0.0.1'
 
@@ -422,8 +421,7 @@ export async function startEnsemble(options: TestEnsembleOptions = {}): Promise<
   }
 
   // A misspelled setting is only a warning, and most tests read no log.
-  for (const warning of configurations[0]?.warnings ?? [])
-    if (Object.keys(settings).some((name) => warning.includes(name))) process.emitWarning(warning)
+  for (const warning of warningsAbout(settings, configurations[0]!)) process.emitWarning(warning)
 
   const ensemble = new TestEnsemble(folder, configurations, log)
   for (const server of ensemble.servers) server.start()
@@ -446,24 +444,6 @@ const DEFAULTS: Settings = {
   preAllocSize: 64,
   extendedTypesEnabled: true,
   '4lw.commands.whitelist': '*',
-}
-
-/** The settings that a server takes only as `-D` flags. */
-const SYSTEM_PROPERTY = /^(zookeeper|znode|jute|java|readonlymode)\./
-
-/** Writes a server's `zoo.cfg` and `myid`, and loads them as `zk-server` does. */
-function writeConfiguration(folder: string, id: number, settings: Settings): ServerConfiguration {
-  const lines: string[] = []
-  const flags: string[] = []
-  for (const [name, value] of Object.entries({ ...settings, dataDir: folder })) {
-    if (SYSTEM_PROPERTY.test(name)) flags.push(`-D${name}=${value}`)
-    else lines.push(`${name}=${String(value).replaceAll('\\', '\\\\')}\n`)
-  }
-  fs.mkdirSync(folder)
-  fs.writeFileSync(path.join(folder, 'myid'), `${id}\n`)
-  fs.writeFileSync(path.join(folder, 'zoo.cfg'), lines.join(''))
-  // Not `process.env`: the developer's own JVMFLAGS must not change a test.
-  return loadConfiguration(path.join(folder, 'zoo.cfg'), { JVMFLAGS: flags.join(' ') })
 }
 
 function leads({ mode }: TestServer): boolean {

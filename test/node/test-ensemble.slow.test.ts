@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events'
 import net from 'node:net'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { createClient as packagedClient } from 'zookeeper-from-scratch'
 import { startEnsemble as packagedEnsemble } from 'zookeeper-from-scratch/testing'
 import { createClient, isKeeperError } from '../../src/index.ts'
@@ -206,6 +206,26 @@ describe('startEnsemble', () => {
     const warned = once(process, 'warning')
     await (await startEnsemble({ servers: 1, settings: { maxClientCnxn: 1 } })).close()
     expect(String(await warned)).toContain('maxClientCnxns')
+  })
+
+  it('names each unknown setting once, even where zoo.cfg could hold a password', async () => {
+    const warnings: string[] = []
+    const collect = ({ message }: Error) => void warnings.push(message)
+    process.on('warning', collect)
+    onTestFinished(() => void process.off('warning', collect))
+
+    const settings = {
+      ordinary: 1,
+      'DigestAuthenticationProvider.superDigest': 'super:AAAAAAAAAAAAAAAAAAAAAAAAAAA=',
+      afterSecret: 'hunter2',
+      empty: '',
+      afterEmpty: 1,
+    }
+    await (await startEnsemble({ servers: 1, settings })).close()
+
+    const named = warnings.flatMap((warning) => /(\w+) is not a setting/.exec(warning)?.[1] ?? [])
+    expect(named).toEqual(['ordinary', 'afterSecret', 'empty', 'afterEmpty'])
+    expect(warnings.join()).not.toContain('hunter2')
   })
 
   it('lets a partitioned server serve stale reads, except after a sync', async () => {
