@@ -286,6 +286,8 @@ function writeFiles(member: Member, members: readonly Member[]): void {
   fs.mkdirSync(data, { recursive: true })
   fs.writeFileSync(path.join(data, 'myid'), `${member.sid}\n`)
 
+  // A server of "Build your own ZooKeeper" stops when its leader sends it a TTL znode.
+  const hasLearnersServer = members.some(({ program }) => program !== undefined)
   const lines = [
     'tickTime=2000',
     'initLimit=10',
@@ -293,6 +295,7 @@ function writeFiles(member: Member, members: readonly Member[]): void {
     `dataDir=${propertyPath(data)}`,
     `clientPort=${member.clientPort}`,
     `clientPortAddress=${HOST}`,
+    ...(hasLearnersServer ? [] : ['extendedTypesEnabled=true']),
     '4lw.commands.whitelist=*',
     `admin.serverAddress=${HOST}`,
     `admin.serverPort=${member.adminPort}`,

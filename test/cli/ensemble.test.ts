@@ -51,6 +51,21 @@ it('ensembles that are started at the same moment choose different ports', async
   await Promise.all(ensembles.map((ensemble) => ensemble.stopAll()))
 })
 
+it('does not allow TTL znodes beside a server that a learner has built', async () => {
+  const ensemble = await LocalCluster.prepare({
+    participants: 3,
+    observers: 0,
+    folder: path.join(data, 'learner'),
+    port: 24_700,
+    fresh: false,
+    programs: new Map([[1, ['main.js']]]),
+  })
+  await ensemble.stopAll()
+
+  for (const { configuration } of ensemble.members)
+    expect(fs.readFileSync(configuration, 'utf8')).not.toContain('extendedTypesEnabled')
+})
+
 it('shows why a server has exited, and nothing from its earlier runs', async () => {
   const ensemble = await prepare('failing')
   const [member] = ensemble.members as [Member]

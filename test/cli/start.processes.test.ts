@@ -8,6 +8,7 @@ import { setImmediate } from 'node:timers/promises'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../../src/cli/free-ports.ts'
 import { CAN_PAUSE, isAlive } from '../../src/cli/processes.ts'
+import { createClient } from '../../src/index.ts'
 import { lockFolder } from '../../src/node/index.ts'
 import { until } from '../../tools/servers.ts'
 import { IS_WINE, WINE_HAS_NO_LOCK } from '../support/platform.ts'
@@ -83,6 +84,22 @@ describe('npm start', () => {
     await run.says('serving 127.0.0.1:')
     run.type('quit\n')
     await run.says('stopped')
+  })
+
+  it('allows TTL znodes, and starts again on data that has one', async () => {
+    for (const name of ['first', 'second']) {
+      const run = start('1', '--data', path.join(data, 'ttl'), '--port', '24760')
+      await run.says(/serving 127\.0\.0\.1:\d+\s/)
+      const [address = ''] = /(?<=serving )\S+/.exec(run.output) ?? []
+
+      const zk = createClient(address)
+      await zk.create(`/${name}`, { mode: 'PERSISTENT_WITH_TTL', ttl: 3_600_000 })
+      expect((await zk.exists('/first')).stat).not.toBeNull()
+      await zk.close()
+
+      run.type('quit\n')
+      await until('the end', () => run.code !== null)
+    }
   })
 
   it('says which ports it uses when the default ones are taken', async () => {
