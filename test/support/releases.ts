@@ -23,6 +23,7 @@ export const RELEASES = {
   '1.1.0': 'c8b97b71',
   '1.1.1': '5dec0a37',
   '1.1.2': '738468bc',
+  '1.1.3': 'b11a75ae',
 }
 
 export type Version = keyof typeof RELEASES
