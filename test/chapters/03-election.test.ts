@@ -36,6 +36,13 @@ describe('the demo of chapter 03', { timeout: DEMO_TIMEOUT }, () => {
     },
   )
 
+  it.each(['14', '21'])('plays to its end, and names every server: seed %s', async (seed) => {
+    const output = await printed(`--seed ${seed}`)
+
+    expect(output).toMatch(/highest number +s3 +no server +IS FREE/)
+    expect(output).not.toContain('undefined')
+  })
+
   it('shows that finalizeWait finds the best log, and that backoff saves messages', async () => {
     const scenes = scenesOf(await printed())
     const shares = [...(scenes[10] ?? '').matchAll(/ms +(\d+) %/g)].map(([, share]) =>

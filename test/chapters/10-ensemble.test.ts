@@ -19,6 +19,13 @@ describe('chapter 10', () => {
     },
   )
 
+  it('does not claim that a reply has waited for the disk of its server', async () => {
+    // With this seed, the disk finishes while the reply is on its way.
+    const [, sale] = await scenes('--story 1 --seed 2')
+
+    expect(sale?.replaceAll('\n', ' ')).toContain('in its own tree, and its disk has it by now')
+  })
+
   it('breaks one guarantee with --overtaking, and another with --forgetful', async () => {
     expect((await scenes('--overtaking'))[2]).toMatch(
       /error NONODE[\s\S]*sale ends with CONNECTIONLOSS/,
