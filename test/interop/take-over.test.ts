@@ -201,6 +201,26 @@ describeWith([java], 'taking over an installation of Apache ZooKeeper', () => {
       await expectServedBy('ours')
     })
 
+    it('if a flag is only in a variable that the shell does not export', async () => {
+      await startApache()
+      await type(INSTALL)
+      await type('rm zookeeper/conf/java.env')
+      const assignment = 'SERVER_JVMFLAGS=$flag'
+
+      await expectStop(`${assignment}; ${TO_OURS}`, "lacks Apache's -Dzookeeper.Digest")
+
+      await type(`export ${assignment}; ${TO_OURS}`)
+      await expectServedBy('ours')
+    })
+
+    it('if a flag is only in a ZOOCFGDIR that the shell does not export', async () => {
+      await startApache()
+      await type(INSTALL)
+      await type('rm zookeeper/conf/java.env')
+
+      await expectStop(`ZOOCFGDIR=$apache; ${TO_OURS}`, "lacks Apache's -Dzookeeper.Digest")
+    })
+
     it('if dataLogDir is relative', async () => {
       await type(`sed -i 's/^dataLogDir=.*/dataLogDir=logs/' $apache/zoo.cfg`)
       await type('mkdir -p logs/version-2')
