@@ -68,6 +68,7 @@ server. Most work as in ZooKeeper. Some [have no effect](#settings-that-have-no-
 - Each setting with the prefix \`ssl.\` has a counterpart with the prefix \`ssl.quorum.\`, for the
   connections between servers.
 - An empty address for a port means loopback.
+- With \`extendedTypesEnabled\`, keep server ids below 255, or Apache's servers can fail.
 - The items of a list are separated by commas. A \`*\` at the end of a name stands for any ending.
 
 <!-- Made from src/node/config/known-settings.ts by \`npm run regenerate settings\`. -->
