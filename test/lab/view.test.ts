@@ -79,6 +79,64 @@ describe('the view of a run', () => {
   })
 })
 
+describe('a question of the lab', () => {
+  const THREE = 'play=ensemble&servers=3'
+
+  async function questionsAt(address: string) {
+    return questionsOf(await playbackOf(address))
+  }
+
+  it.each([
+    ['a restart', 'play=08', /election will be among s1, s2 and s3/],
+    ['a proposal that arrives', `${THREE}&do=1703+kill+leader`, /(on its way to|still reach) s2/],
+    ['a write that a disk loses', 'play=ack-before-fsync', /s3 will lose the writes after 1\.1/],
+  ])('announces %s', async (_, address, announcement) => {
+    const questions = await questionsAt(address)
+
+    expect(questions).not.toEqual([])
+    for (const { text } of questions) expect(text).toMatch(announcement)
+  })
+
+  it('says so if a proposal in flight will not arrive', async () => {
+    const [question] = await questionsAt('play=vanishes')
+
+    expect(question?.text).toContain('No other server will log the proposal')
+  })
+
+  it.each(['partition', 'pause'])('leaves out a server after its %s', async (fault) => {
+    const [question] = await questionsAt(`play=ensemble&do=1300+${fault}+s4&do=1400+kill+leader`)
+
+    expect(question?.choices).toEqual(['s1', 's2', 's3'])
+    expect(question?.because).not.toContain('s4')
+  })
+
+  it('explains why a later epoch beats a higher id', async () => {
+    const [, second] = await questionsAt(
+      `${THREE}&do=1300+kill+s3&do=1600+kill+s2&do=1650+start+s3`,
+    )
+
+    expect(second).toMatchObject({ choices: ['s1', 's3'], answer: 's1' })
+    expect(second?.because).toContain('only s1 had entered epoch 2')
+  })
+
+  it('does not call a write uncommitted if only the leader knows of the commit', async () => {
+    const slowLeader = `${THREE}&do=1600+disk+s3+50`
+    const { run } = await playbackOf(slowLeader)
+    const commit = run.snapshots.find(({ committed }) => committed === BENS)!
+    const questions = await questionsAt(`${slowLeader}&do=${commit.at + 0.01}+kill+s3`)
+
+    expect(questions.map(({ title }) => title)).toEqual(['Which server will lead next?'])
+  })
+
+  it('is not about a successor that a reconfig has named', async () => {
+    const questions = await questionsAt('play=11')
+
+    // All logs are equal in these elections, so the rule elects the highest id.
+    expect(questions).not.toEqual([])
+    for (const { choices, answer } of questions) expect(answer).toBe(choices.at(-1))
+  })
+})
+
 describe('a directed scene', () => {
   /** Words per second of a reader who is not in a hurry. */
   const READING = 3
