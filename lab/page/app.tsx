@@ -112,6 +112,7 @@ function Page({ lab, branch }: { readonly lab: Lab; readonly branch: Branch }) {
           {bug !== '' && scene.variant === '' && <Bug branch={branch} />}
           {asks && isFree && (
             <Quiz
+              key={addressOf(scene)}
               {...{ playback, urged, onWait }}
               clock={lab.clock}
               since={isDirected ? (scene.actions[0]?.at ?? 0) : 0}

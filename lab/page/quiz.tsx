@@ -19,6 +19,7 @@ export interface QuizProps {
 /** A skipped question has the answer null. */
 type Answers = ReadonlyMap<Question, string | null>
 
+/** Each scene needs a quiz of its own, so use the scene's address as the `key`. */
 export function Quiz({ playback, clock, since, urged, onWait }: QuizProps) {
   const [questions, setQuestions] = useState<readonly Question[]>([])
   const [given, setGiven] = useState<Answers>(new Map())
@@ -27,11 +28,10 @@ export function Quiz({ playback, clock, since, urged, onWait }: QuizProps) {
   const judging = useRef<HTMLDivElement>(null)
   const revealed = useRef<number | null>(null)
 
+  // An endless run is extended as it plays. Keep the known questions, and so their answers.
   useEffect(() => {
-    setQuestions(questionsOf(playback).filter(({ asked }) => asked >= playback.beatAt(since)))
-    setGiven(new Map())
-    setClosed([])
-    revealed.current = null
+    const all = questionsOf(playback).filter(({ asked }) => asked >= playback.beatAt(since))
+    setQuestions((known) => [...known, ...all.slice(known.length)])
   }, [playback])
 
   const { beat, isPlaying, play } = clock

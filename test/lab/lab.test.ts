@@ -165,6 +165,23 @@ describe('the page', () => {
     await page.close()
   })
 
+  it('keeps a verdict while the run goes on, until the reader acts again', async () => {
+    const page = await lab.page('play=stays')
+    await page.getByLabel('Speed').selectOption('16')
+    await page.getByRole('button', { name: 'Kill the leader' }).click()
+    await page.locator('fieldset.quiz').getByRole('button', { name: 's2' }).click()
+
+    // A run is recorded five seconds at a time, so this one has been extended by now.
+    await page.locator('output', { hasText: /[2-9]\d\.\d+ s/ }).waitFor()
+    expect(await page.locator('.verdicts').allInnerTexts()).toEqual([
+      expect.stringContaining('Right: s2.'),
+    ])
+
+    await page.getByRole('button', { name: 'Restart s3' }).click()
+    await page.locator('.verdicts').waitFor({ state: 'detached' })
+    await page.close()
+  })
+
   it.each([
     ['Kill', '.server.down[data-host=s1]'],
     ['Cut the power', '.server.down[data-host=s1]'],
