@@ -1,12 +1,13 @@
 /** The rules that the questions of `--ask` must keep. These tests read what a student reads. */
 import { describe, expect, it } from 'vitest'
-import { asked, type Question } from '../../chapters/support/question.ts'
+import { asked, judged, type Question } from '../../chapters/support/question.ts'
 import { fileAt } from '../../scripts/book/library.ts'
+import { demoOf } from './demo.ts'
 
-/** The questions of the seeds 1 to 2000 that contain these words. */
-async function questionsOf(chapter: string, words = ''): Promise<Question[]> {
+/** The questions of the first seeds that contain these words. */
+async function questionsOf(chapter: string, words = '', seeds = 2000): Promise<Question[]> {
   const { ask } = await import(`../../chapters/${chapter}/question.ts`)
-  const all: Question[] = Array.from({ length: 2000 }, (_, i) => ask(BigInt(i + 1)))
+  const all: Question[] = Array.from({ length: seeds }, (_, i) => ask(BigInt(i + 1)))
   const found = all.filter(({ situation, question }) => `${situation} ${question}`.includes(words))
 
   expect(found).not.toEqual([])
@@ -16,6 +17,121 @@ async function questionsOf(chapter: string, words = ''): Promise<Question[]> {
 function distinct(values: readonly unknown[]): number {
   return new Set(values).size
 }
+
+describe('the first ten questions', () => {
+  function firstOf(chapter: string, words = ''): Promise<Question[]> {
+    return questionsOf(chapter, words, 10)
+  }
+
+  /** The running servers of an election, the highest number first. */
+  function runningIn({ situation }: Question) {
+    const rows = [...situation.matchAll(/(s\d) +currentEpoch (\d), last zxid (\w+)/g)]
+    return rows.map(([, name, epoch, zxid]) => ({ name, epoch, zxid: Number(zxid) })).toReversed()
+  }
+
+  function regionServersIn({ situation }: Question, row: string): string[] {
+    const line = situation.split('\n').find((one) => one.includes(row))!
+    return line.match(/rs\d/g) ?? []
+  }
+
+  it('of 03 refute that the highest number leads, also within one epoch', async () => {
+    const questions = await firstOf('03-election', 'is elected')
+    const refuting = questions.filter((question) => {
+      const running = runningIn(question)
+      const winner = running.find(({ name }) => name === question.answer)!
+      return running.find(({ epoch }) => epoch === winner.epoch) !== winner
+    })
+
+    expect(refuting).not.toEqual([])
+  })
+
+  it('of 03 refute that the zxid and the number decide without currentEpoch', async () => {
+    const questions = await firstOf('03-election', 'is elected')
+    const guesses = questions.map((one) => runningIn(one).toSorted((a, b) => b.zxid - a.zxid)[0]!)
+
+    expect(guesses.map(({ name }) => name)).not.toEqual(questions.map(({ answer }) => answer))
+  })
+
+  it('of 03 have each reason for a victory, and each reaction to a vote', async () => {
+    const elections = await firstOf('03-election', 'is elected')
+    const reasons = elections.map(({ because }) => because).join('\n')
+    for (const reason of ['latest epoch wins', 'highest zxid', 'largest server number wins'])
+      expect(reasons).toContain(reason)
+
+    const votes = await firstOf('03-election', 'a vote arrives')
+    expect(new Set(votes.map(({ answer }) => answer))).toEqual(new Set(votes[0]!.choices))
+  })
+
+  it('of 04 have every answer, including s1, which only a longer log can elect', async () => {
+    const answers = (await firstOf('04-zab')).map(({ answer }) => answer)
+
+    expect(new Set(answers)).toEqual(
+      new Set(['s1', 's2', 's3', 'yes', 'no', 'DIFF', 'TRUNC', 'SNAP']),
+    )
+  })
+
+  it('of 12 have an unknown dead server, a recovered one, and nothing to recover', async () => {
+    const cases = (await firstOf('12-in-the-wild', 'new master')).flatMap((question) => {
+      const logs = regionServersIn(question, 'file system')
+      const alive = regionServersIn(question, 'children of rs')
+      const known = regionServersIn(question, 'old master')
+      const dead = logs.filter((name) => !alive.includes(name))
+
+      if (dead.length === 0) return 'none'
+      return [
+        ...dead.filter((name) => !known.includes(name)).map(() => 'unknown'),
+        ...known.filter((name) => !logs.includes(name)).map(() => 'already recovered'),
+      ]
+    })
+
+    expect(new Set(cases)).toEqual(new Set(['unknown', 'already recovered', 'none']))
+  })
+})
+
+it.each(['03-election', '04-zab'])('%s does not reveal answers by their order', async (chapter) => {
+  const answers = (await questionsOf(chapter)).map(({ answer }) => answer)
+  const runs = Array.from({ length: 100 }, (_, i) => answers.slice(8 * i, 8 * i + 8))
+  // If eight answers in a row always differ, seven of them reveal the last one.
+  const withoutRepeats = runs.filter((run) => distinct(run) === run.length)
+
+  expect(withoutRepeats.length).toBeLessThan(10)
+})
+
+describe.each([
+  ['10-ensemble', 'packets'],
+  ['17-scale', 'ms'],
+])('the number that answers %s', (chapter, unit) => {
+  const { run } = demoOf(chapter)
+
+  it('may have its unit', async () => {
+    const [question] = await questionsOf(chapter, '', 1)
+    const key = Number(question!.answer)
+
+    for (const text of [`${key}`, `${key} ${unit}`, ` 0${key}${unit.toUpperCase()} `])
+      expect(judged(question!, text)?.right, text).toBe(true)
+    expect(judged(question!, `${key + 1} ${unit}`)?.right).toBe(false)
+  })
+
+  it.each(['', 'two', '2hours', '2.5'])('cannot be %j, which gets a message', async (text) => {
+    const { status, stdout, stderr } = await run(`--ask --answer=${text}`)
+
+    expect({ status, stdout }).toEqual({ status: 2, stdout: '' })
+    expect(stderr).toContain(`Type a whole number in digits, with or without "${unit}".`)
+  })
+})
+
+it('chapter 01 speaks of other servers only if there are any', async () => {
+  for (const { situation } of await questionsOf('01-quorums', 'won, lost or pending')) {
+    const [servers, ...named] = situation.match(/\d/g)!.map(Number)
+
+    expect(situation.includes('All the other servers'), situation).toBe(named.length < servers!)
+  }
+})
+
+it('chapter 04 does not let s1 lead epoch 1, in which all logs began empty', async () => {
+  for (const { situation } of await questionsOf('04-zab'))
+    expect(situation).toMatch(/Their leader, s[23], has failed/)
+})
 
 describe('Multi-Paxos in chapter 02', () => {
   function reportsOf({ situation }: Question) {
@@ -103,12 +219,14 @@ it.each([
 })
 
 describe.each([
+  ['00-first-steps', 'still exist'],
   ['04-zab', 'next leader'],
   ['04-zab', 'belong to'],
   ['04-zab', 'send to'],
   ['05-znodes', 'name of the znode'],
   ['06-sessions', 'deadline'],
   ['07-watches', 'many events'],
+  ['08-storage', 'server starts'],
 ])('the question of %s with "%s"', (chapter, words) => {
   it('cannot be passed with one answer or one position', async () => {
     const questions = await questionsOf(chapter, words)
