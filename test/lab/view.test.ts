@@ -119,6 +119,15 @@ describe('a question of the lab', () => {
     expect(second?.because).toContain('only s1 had entered epoch 2')
   })
 
+  it('names an epoch only if it differs among the voters', async () => {
+    const [first, second] = await questionsAt(
+      `${THREE}&do=1300+kill+s3&do=1600+kill+s2&do=1650+start+s3`,
+    )
+
+    expect(first?.text).not.toContain('epoch')
+    expect(second?.text).toContain('that will vote, only s1 will have entered epoch 2.')
+  })
+
   it('does not call a write uncommitted if only the leader knows of the commit', async () => {
     const slowLeader = `${THREE}&do=1600+disk+s3+50`
     const { run } = await playbackOf(slowLeader)
