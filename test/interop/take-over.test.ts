@@ -248,6 +248,21 @@ describeWith([java], 'taking over an installation of Apache ZooKeeper', () => {
       await expectStop(`export ZOOCFGDIR=~/other; ${TO_APACHE}`, 'this server does not read')
     })
 
+    it.each(['java.env', 'zookeeper-env.sh'])(
+      'until the way back has the flags of %s in ZOOCFGDIR',
+      async (file) => {
+        await startApache()
+        await type(INSTALL)
+        await type(`echo 'JVMFLAGS+=" -Djute.maxbuffer=2222222"' >> $apache/${file}`)
+        await type(`export ZOOCFGDIR=$apache; ${TO_OURS}`)
+
+        await expectStop(`export ZOOCFGDIR=$apache; ${TO_APACHE}`, 'with the flags of both')
+
+        await type(`cp $apache/${file} zookeeper/conf; export ZOOCFGDIR=$apache; ${TO_APACHE}`)
+        await expectServedBy('java')
+      },
+    )
+
     it('if the pid file names another process', async () => {
       const other = spawn('cat')
       onTestFinished(() => void other.kill())
