@@ -25,6 +25,7 @@ export const RELEASES = {
   '1.1.2': '738468bc',
   '1.1.3': 'b11a75ae',
   '1.1.4': '38df60c8',
+  '1.1.5': 'c55da087',
 }
 
 export type Version = keyof typeof RELEASES
